@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/web/capture"
 )
 
 func TestCutBodies_AreAnnouncedOnce(t *testing.T) {
@@ -36,5 +38,25 @@ func TestCutBodies_AreAnnouncedOnce(t *testing.T) {
 		if code != exitOK || !strings.Contains(errs, tt.want) || strings.Count(errs, phrase) != min(len(tt.want), 1) {
 			t.Errorf("%s: got %d, %q, want 0, %q", tt.args, code, errs, tt.want)
 		}
+	}
+}
+
+func TestCutBodies_ExportWarnsOfABodyThatCannotBeReadBack(t *testing.T) {
+	t.Parallel()
+	const warning = "1 message has a body above 512 MiB, which is too large to read back"
+	dump := dumpWithBody("0123", capture.MaxBody) + dumpWithBody("0123", capture.MaxBody+1)
+
+	for format, want := range map[string]bool{"jsonl": true, "zip": true, "pcapng": true, "parquet": true, "csv": false} {
+		code, _, errs := runCLI(t, dump, "export", "-", "-o", "-", "--format", format)
+		if code != exitOK || strings.Contains(errs, warning) != want {
+			t.Errorf("%s: got %d, %q, want 0, and the warning: %t", format, code, errs, want)
+		}
+	}
+
+	_, _, errs := runCLI(t, dump, "export", "-", "-o", "-")
+	_, advice, _ := strings.Cut(errs, "-q '")
+	filter, _, _ := strings.Cut(advice, "'")
+	if _, out, errs := runCLI(t, dump, "export", "-", "-o", "-", "-q", filter); strings.Count(out, "\n") != 1 || strings.Contains(errs, warning) {
+		t.Errorf("-q %q: got %s%s, want one message without the warning", filter, out, errs)
 	}
 }

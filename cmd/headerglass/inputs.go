@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
@@ -40,10 +43,22 @@ func (f *inputFlags) useContract(std stdio, filter *query.Filter) (err error) {
 // open reads files and opens histories; "-" is standard input. A damaged file is not read in part. end
 // closes what stays open.
 func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *sources.Set, end func(), err error) {
-	paths, remove, err := withStdinAsFile(paths, std.in)
+	stdin, err := openStdin(ctx, paths, std.in)
 	if err != nil {
 		return nil, nil, err
 	}
+	defer func() { _ = stdin.Close() }()
+
+	buffered := bufio.NewReader(stdin)
+	paths, remove, err := withStdinAsFile(paths, buffered)
+	if err != nil {
+		return nil, nil, err
+	}
+	pipe := struct {
+		io.Reader
+		io.Closer
+	}{buffered, stdin}
+
 	log := slog.New(slog.NewTextHandler(std.err, nil))
 	cfg := supervisorConfig(f.Memory, std, log)
 	cfg.Unshared = true
@@ -54,7 +69,7 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 		sup.Close()
 		remove()
 	}
-	if err = load(ctx, sup, paths, log); err == nil {
+	if err = load(ctx, sup, paths, pipe, log); err == nil {
 		if set, err = sources.NewPrivate(sup.Sources(), uint64(max(f.BodyLimit, 0))); err != nil {
 			err = usageError{err.Error()}
 		}
@@ -66,13 +81,16 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 	return set, end, nil
 }
 
-func load(ctx context.Context, sup *supervisor.Supervisor, paths []string, log *slog.Logger) error {
+func load(ctx context.Context, sup *supervisor.Supervisor, paths []string, stdin io.ReadCloser, log *slog.Logger) error {
 	specs, err := supervisor.Inputs(paths)
 	if err != nil {
 		return err
 	}
 	for _, spec := range specs {
 		spec.MayBeEmpty = len(paths) > 1
+		if slices.Contains(spec.Files, "-") {
+			spec.Stdin = stdin
+		}
 		name, err := sup.Start(spec)
 		if err != nil {
 			return err
@@ -113,15 +131,12 @@ func openStdin(ctx context.Context, paths []string, stdin io.Reader) (io.ReadClo
 	return r, nil
 }
 
-// withStdinAsFile replaces "-" with a temporary copy of standard input, because zip and Parquet are read
-// from their ends.
-func withStdinAsFile(paths []string, stdin io.Reader) (replaced []string, remove func(), err error) {
+// withStdinAsFile replaces "-" with a temporary copy of standard input if that is a zip or Parquet file, which are
+// read from their ends. Other formats are read as they arrive, so that an endless pipe cannot fill the disk.
+func withStdinAsFile(paths []string, stdin *bufio.Reader) (replaced []string, remove func(), err error) {
 	at := slices.Index(paths, "-")
-	if at < 0 {
+	if at < 0 || !isReadFromEnd(stdin) {
 		return paths, func() {}, nil
-	}
-	if slices.Contains(paths[at+1:], "-") {
-		return nil, nil, errStdinTwice
 	}
 	dir, err := os.MkdirTemp("", "headerglass-")
 	if err != nil {
@@ -140,4 +155,12 @@ func withStdinAsFile(paths []string, stdin io.Reader) (replaced []string, remove
 		return nil, nil, fmt.Errorf("copy standard input: %w", err)
 	}
 	return replaced, remove, nil
+}
+
+func isReadFromEnd(in *bufio.Reader) bool {
+	const magicBytes = 4
+	head, _ := in.Peek(magicBytes) // reading meets an error again
+
+	f, err := capture.New("", bytes.NewReader(head), int64(len(head)))
+	return err == nil && (f.Format() == capture.Zip || f.Format() == capture.Parquet)
 }

@@ -11,7 +11,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // dumpWithBody returns a line of the management API's JSON. size is that of the body before it was truncated.
@@ -75,6 +78,46 @@ func TestInputs_RefusedPipes(t *testing.T) {
 	} {
 		if code, _, errs := runCLI(t, tt.input, strings.Fields(tt.args)...); code != exitUsage || !strings.Contains(errs, tt.want) {
 			t.Errorf("%s: got %d, %s, want 2, %s", tt.args, code, errs, tt.want)
+		}
+	}
+}
+
+// endlessText repeats a text.
+type endlessText struct {
+	text string
+	read atomic.Int64
+}
+
+func (e *endlessText) Read(p []byte) (int, error) {
+	n := copy(p, e.text[e.read.Load()%int64(len(e.text)):])
+	e.read.Add(int64(n))
+	return n, nil
+}
+
+func TestInputs_APipeIsRefusedAsSoonAsItCannotFit(t *testing.T) {
+	t.Parallel()
+	const mostRead = 4 << 20
+	lines := dumpWithBody(strings.Repeat("x", 3000), 3000)
+	head := filepath.Join(t.TempDir(), "content-header.bin")
+	noError(t, os.WriteFile(head, wire.AppendContentHeaderPayload(nil, 4), 0o600))
+
+	for _, tt := range []struct {
+		text string
+		args []string
+		want string
+	}{
+		{lines, []string{"publish", "--exchange=e"}, "stdin has more messages than fit into --memory 1MiB"},
+		{lines, []string{"query", "--count"}, "stdin has more messages than fit into --memory 1MiB"},
+		{lines, []string{"export", "--out=-"}, "stdin has more messages than fit into --memory 1MiB"},
+		{lines, []string{"publish", "--exchange=e", head}, "stdin has a larger body than fits into --memory 1MiB"},
+		{"PK\x03\x04" + lines, []string{"publish", "--exchange=e"}, "save it as a file"},
+	} {
+		pipe := &endlessText{text: tt.text}
+		var errs bytes.Buffer
+
+		code := run(t.Context(), append(tt.args, "-", "--memory=1MiB"), stdio{io.LimitReader(pipe, 2*mostRead), io.Discard, &errs, testEnv()})
+		if code != exitUsage || !strings.Contains(errs.String(), tt.want) || pipe.read.Load() > mostRead {
+			t.Errorf("%q: got %d, %s after %d bytes, want 2, %s", tt.args, code, &errs, pipe.read.Load(), tt.want)
 		}
 	}
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
 
@@ -41,10 +42,6 @@ type publishCmd struct {
 	DryRun          bool     `                   help:"Print the plan, and change nothing."`
 	Yes             bool     `                   help:"Do not ask for confirmation. Required without a terminal."`
 }
-
-// maxPublishedBody is the largest body that is read from a file, in octets: four times what
-// RabbitMQ takes.
-const maxPublishedBody = 512 << 20
 
 // AfterApply refuses what cannot be meant.
 func (c *publishCmd) AfterApply() error {
@@ -138,11 +135,11 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 		name := c.Files[i]
 		if header, ok := readContentHeader(name); ok {
 			p := parcel{Publication: broker.Publication{Header: header}, file: name, number: 1}
-			if wire.ViewContentHeader(header).BodySize() > 0 {
+			if size := wire.ViewContentHeader(header).BodySize(); size > 0 {
 				if i++; i == len(c.Files) {
 					return nil, nil, usageError{name + " is a content header: pass its body file as the next argument"}
 				}
-				body, err := readBodyFile(c.Files[i], stdin)
+				body, err := c.readBodyFile(c.Files[i], stdin, size)
 				if err != nil {
 					return nil, nil, usageError{err.Error()}
 				}
@@ -183,11 +180,18 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 	return parcels, notes, nil
 }
 
-func readBodyFile(name string, stdin io.Reader) ([]byte, error) {
-	if name == "-" {
-		return io.ReadAll(stdin)
+// readBodyFile reads the body of a content header, which says that it has size bytes.
+func (c *publishCmd) readBodyFile(name string, stdin io.Reader, size uint64) ([]byte, error) {
+	if name != "-" {
+		return os.ReadFile(name) // #nosec G304 -- the user named this file
 	}
-	return os.ReadFile(name) // #nosec G304 -- the user named this file
+
+	limit := max(int64(min(size, capture.MaxBody)), int64(c.Memory))
+	body, err := io.ReadAll(io.LimitReader(stdin, limit+1))
+	if int64(len(body)) > limit {
+		return nil, fmt.Errorf("stdin has a larger body than fits into --memory %s", c.Memory)
+	}
+	return body, err
 }
 
 func isContentHeader(name string) bool {
@@ -217,7 +221,7 @@ func readContentHeader(name string) (payload []byte, ok bool) {
 // readFiles reads the files of one source. A file that is damaged is not published in part.
 func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.Spec) ([]parcel, []string, error) {
 	cfg := supervisorConfig(c.Memory, std, slog.New(warnings{std.err}))
-	cfg.Unshared, cfg.BodyLimit = true, maxPublishedBody
+	cfg.Unshared, cfg.BodyLimit = true, capture.MaxBody
 	sup := supervisor.New(cfg)
 	defer sup.Close()
 	source, err := sup.Start(spec)
@@ -237,7 +241,11 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.S
 		return nil, nil, usageError{fmt.Sprintf("%s contains no messages", name)}
 	}
 	var parcels []parcel
+	var notes []string
 	for m := range file.Archive.Snapshot().Forward(0) {
+		if sources.IsCut(m) && m.BodySize() > uint64(max(c.Memory, 1)) {
+			notes = append(notes, fmt.Sprintf("a body of %s does not fit into --memory %s", plural.Of(m.BodySize(), "byte"), c.Memory))
+		}
 		parcels = append(parcels, parcel{
 			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
 			file:        name, number: len(parcels) + 1, method: m.Method(),
@@ -245,7 +253,7 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.S
 			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag, edited: string(m.ConsumerTag()) == capture.EditedTag,
 		})
 	}
-	notes := append(file.Report.Notes(), file.Report.Changes()...)
+	notes = slices.Concat(notes, file.Report.Notes(), file.Report.Changes())
 	if file.Format == capture.Parquet {
 		notes = append(notes, repeatsWithoutDirection(parcels)...)
 	}

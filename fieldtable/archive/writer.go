@@ -244,6 +244,9 @@ func (w *Writer) Body(chunk []byte) {
 	}
 	chunk = chunk[:min(len(chunk), w.bodyRoom)]
 	w.bodyRoom -= len(chunk)
+	if size := len(w.rec) + len(chunk) + slotBytes; w.apart && w.bodyRoom == 0 && cap(w.rec) < size {
+		w.rec = append(make([]byte, 0, size), w.rec...) // exactly a segment, so Commit need not copy a large body again
+	}
 	w.rec = append(w.rec, chunk...)
 }
 

@@ -52,7 +52,7 @@ func (s *streams) readDumps(ctx context.Context, dir fs.FS, names []string, file
 	for _, name := range names {
 		bodyName, aboutName := files(name)
 		body, errBody := readLoose(dir, bodyName, s.bodyLimit, nil)
-		about, errAbout := readLoose(dir, aboutName, maxLine, errLineLength)
+		about, errAbout := readLoose(dir, aboutName, maxLine, errFileLength)
 		if err := cmp.Or(ctx.Err(), errBody, errAbout); err != nil {
 			return err
 		}
@@ -104,7 +104,7 @@ func isRabtapDir(dir fs.FS) bool { return len(numberedFiles(dir, "rabtap-", ".js
 func readRabtapDir(ctx context.Context, f *File, s *streams, _ Config) error {
 	files := func(name string) (string, string) { return strings.TrimSuffix(name, "json") + "dat", name }
 	return s.readDumps(ctx, f.dir, numberedFiles(f.dir, "rabtap-", ".json"), files, func(text []byte) (dumped, error) {
-		m, ok, err := parseDump(text)
+		m, ok, err := parseDump(text, nil)
 		if !ok {
 			err = cmp.Or(decodeJSON(text, new(json.RawMessage)), errors.New("this is not a message that rabtap saved"))
 		}

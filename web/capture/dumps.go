@@ -39,6 +39,7 @@ type dumped struct {
 	redelivered          bool
 	properties           map[string]any
 	body                 []byte
+	omitted              uint64    // bytes that the file has after body
 	size                 uint64    // of the body before it was truncated
 	received             time.Time // zero: unknown
 	timestamp            uint64    // the property, once normalize has read it
@@ -64,7 +65,7 @@ func decodeJSON[T any](text []byte, into *T) error {
 }
 
 // parseDump reports whether text is a message of another tool.
-func parseDump(text []byte) (m dumped, ok bool, err error) {
+func parseDump(text []byte, long longBodies) (m dumped, ok bool, err error) {
 	var d dump
 	var members map[string]any
 	if readable := decodeJSON(text, &members) == nil; !readable || !hasPayload(members) {
@@ -85,19 +86,24 @@ func parseDump(text []byte) (m dumped, ok bool, err error) {
 	m.takeReceived(d.RabtapReceived)
 	restoreValues(m.properties["headers"])
 
+	var body fileBody
+	valid := true
 	switch _, rabtap := members["RoutingKey"]; {
 	case rabtap && d.RabtapBody != nil:
 		m.properties, err = members, json.Unmarshal(d.RabtapBody, &m.body)
+		body, valid = long.asBase64(memberBody, m.body)
 	case d.Payload != nil && d.PayloadEncoding == "string":
-		m.body = []byte(*d.Payload)
+		body = long.asText(memberPayload, []byte(*d.Payload))
 	case d.Payload != nil && (d.PayloadEncoding == "base64" || d.RoutingKeys != nil):
 		m.body, err = base64.StdEncoding.DecodeString(*d.Payload)
+		body, valid = long.asBase64(memberPayload, m.body)
 	default:
 		return m, false, nil
 	}
-	if err != nil {
+	if err != nil || !valid {
 		return m, true, errors.New("its payload or Body must be a string in base64")
 	}
+	m.body, m.omitted = body.kept, body.omitted
 	return m, true, nil
 }
 
@@ -141,7 +147,8 @@ func (s *streams) reconstruct(m dumped) error {
 		s.logEdits(nil, m.warnings...)
 	}
 
-	switch kept := uint64(len(m.body)); {
+	kept := uint64(len(m.body)) + m.omitted
+	switch {
 	case kept < m.size:
 		s.logEdits(nil, "payload is shorter than payload_bytes, so the body counts as truncated; "+
 			"if you shortened it, remove payload_bytes, and otherwise get the messages again without truncate")
@@ -149,7 +156,7 @@ func (s *streams) reconstruct(m dumped) error {
 		s.logEdits([]headeredit.Change{overwrittenBody(m.size, m.body)})
 	}
 
-	size := max(m.size, uint64(len(m.body)))
+	size := max(m.size, kept)
 	header := wire.AppendContentHeaderPayload(nil, size, m.encodeProperties()...)
 	if len(header) > maxFrame {
 		return errHeader

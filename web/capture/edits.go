@@ -34,6 +34,8 @@ type exportLine struct {
 	HeaderChecksum typedjson.Checksum `json:"content_header_checksum"`
 	BodyChecksum   typedjson.Checksum `json:"body_checksum"`
 
+	long longBodies // the members that are empty here, because they were too long
+
 	// What applyEdits has found.
 	changes  []headeredit.Change
 	warnings []string
@@ -161,7 +163,9 @@ func (e *exportLine) agreesIn(d *fieldtable.Dialect) bool {
 
 // editBody takes an added "body", or a body_base64 of another length or checksum than the line says.
 func (e *exportLine) editBody() (edited bool, err error) {
-	kept, size := uint64(len(e.Body)), wire.ViewContentHeader(e.ContentHeader).BodySize()
+	stored, _ := e.long.asBase64(memberBase64, e.Body) // the filter refuses one that is not valid
+	e.Body = stored.kept
+	kept, size := stored.size(), wire.ViewContentHeader(e.ContentHeader).BodySize()
 	said := e.BodyBytes // how long body_base64 was
 	if e.BodyKept != nil {
 		said = *e.BodyKept
@@ -169,7 +173,7 @@ func (e *exportLine) editBody() (edited bool, err error) {
 	truncated := said < e.BodyBytes && kept != e.BodyBytes
 	changed := e.Body != nil && e.BodyKept != nil && !truncated && (kept != said || (kept != size && len(e.ContentHeader) >= wire.ContentHeaderFixed))
 	if e.Body != nil && kept == e.BodyBytes && said == kept && !e.BodyChecksum.IsZero() {
-		changed = changed || e.BodyChecksum != typedjson.BodyChecksum(e.Body)
+		changed = changed || e.BodyChecksum != stored.checksum()
 	}
 	if changed {
 		e.changes = append(e.changes, overwrittenBody(said, e.Body))
@@ -180,38 +184,39 @@ func (e *exportLine) editBody() (edited bool, err error) {
 		switch {
 		case err != nil:
 			return false, err
-		case changed && !bytes.Equal(body, e.Body):
+		case changed && !body.equal(stored):
 			return false, errors.New(`both "body" and "body_base64" were edited: keep one`)
-		case truncated || !bytes.Equal(body, e.Body):
+		case truncated || !body.equal(stored):
 			changed = true
-			e.changes = append(e.changes, bodyChange(e.Body, body))
-			e.warnOfLostMembers(truncated)
+			e.changes = append(e.changes, bodyChange(e.Body, body.kept))
+			e.warnOfLostMembers(stored, truncated)
 		}
-		e.Body = body
+		e.Body, kept = body.kept, body.size()
 	}
 	if !changed {
+		e.BodyBytes = max(e.BodyBytes, kept) // a journal does not state it
 		return false, nil
 	}
 	if bytes.Contains(e.Redacted, []byte(`"body"`)) || len(e.ContentHeader) < wire.ContentHeaderFixed {
 		return false, errors.New("its body was edited, but it is redacted or has no whole content header")
 	}
 	const sizeAt = 4 // after the class and the weight
-	e.BodyBytes = uint64(len(e.Body))
+	e.BodyBytes = kept
 	binary.BigEndian.PutUint64(e.ContentHeader[sizeAt:], e.BodyBytes)
 	return true, nil
 }
 
 // addedBody returns a string as it is, and any other value as JSON.
-func (e *exportLine) addedBody() ([]byte, error) {
+func (e *exportLine) addedBody() (fileBody, error) {
 	encoding, _ := wire.ViewContentHeader(e.ContentHeader).Property("content_encoding")
 	if !slices.Contains([]string{"", "identity", "utf-8", "utf8"}, strings.ToLower(string(encoding.Raw))) {
-		return nil, fmt.Errorf(`"body" was added, but content_encoding is %.40q: remove that property, or put the encoded bytes into body_base64`, encoding.Raw)
+		return fileBody{}, fmt.Errorf(`"body" was added, but content_encoding is %.40q: remove that property, or put the encoded bytes into body_base64`, encoding.Raw)
 	}
 	var text string
 	if json.Unmarshal(e.NewBody, &text) == nil {
-		return []byte(text), nil
+		return e.long.asText(memberBody, []byte(text)), nil
 	}
 	var compact bytes.Buffer
 	err := json.Compact(&compact, e.NewBody)
-	return compact.Bytes(), err
+	return fileBody{kept: compact.Bytes()}, err
 }

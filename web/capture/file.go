@@ -203,7 +203,12 @@ type Config struct {
 	PageMemory int64
 	// Series, if set, is shared by captures that are read one after the other into the same archive.
 	Series *Series
+	// MustFit is for a caller that needs every message. Read ends with ErrFull as soon as one cannot stay in the archive.
+	MustFit bool
 }
+
+// ErrFull says that a file has more messages than the archive holds. See Config.MustFit.
+var ErrFull = errors.New("the messages do not fit into the memory limit")
 
 // Series carries the TCP streams of one capture over to the next, so that a message on the seam between
 // two files of a rotation is read whole.
@@ -214,10 +219,24 @@ type Series struct {
 }
 
 // Read puts the file's messages into the archive, in the order of the file, and counts them. It is
-// the archive's writer meanwhile, and may be called once. The error is that of ctx, or an *Error
+// the archive's writer meanwhile, and may be called once. The error is that of ctx, ErrFull, or an *Error
 // that says where the file could not be read on; what came before it is in the archive and counted.
 func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
-	s := streams{recorder{writer: cfg.Archive.Writer()}, keeping{bodyLimit: max(cfg.BodyLimit, 0), most: maxKept}}
+	keep := retentionOf(cfg)
+	s := streams{
+		recorder{writer: cfg.Archive.Writer()},
+		keeping{bodyLimit: max(cfg.BodyLimit, 0), most: keep.keptOfStreams(), retention: keep},
+	}
+	if cfg.MustFit {
+		var end context.CancelCauseFunc
+		ctx, end = context.WithCancelCause(ctx)
+		defer end(nil)
+		s.stored = func() {
+			if cfg.Archive.Snapshot().First() > 1 {
+				end(ErrFull)
+			}
+		}
+	}
 	if f.pipe != nil {
 		// What fills a pipe may never end.
 		stop := context.AfterFunc(ctx, func() { _ = f.pipe.SetReadDeadline(time.Now()) })
@@ -225,6 +244,9 @@ func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 	}
 	err := f.format.input().read(ctx, f, &s, cfg)
 	report := s.Report
+	if errors.Is(context.Cause(ctx), ErrFull) || (cfg.MustFit && errors.Is(err, errBodyMemory)) {
+		return report, ErrFull
+	}
 	if ctx.Err() != nil && errors.Is(err, os.ErrDeadlineExceeded) {
 		return report, ctx.Err()
 	}

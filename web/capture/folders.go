@@ -68,7 +68,7 @@ func mergeByArrival(all []*folder, left int64) {
 	for _, d := range all {
 		var about struct{ Received time.Time }
 		if d.message != nil {
-			text, _ := d.message.read(maxLine, errLineLength, &left)
+			text, _ := d.message.read(maxLine, errFileLength, &left)
 			_ = decodeJSON(text, &about) // damage is reported when the message is read
 		}
 		if about.Received.After(latest[d.source()]) { // a clock that went back must not reorder a source
@@ -133,7 +133,7 @@ func (s *streams) folder(d *folder, left *int64) error {
 	e.Received = d.header.modified
 	header := e.ContentHeader
 	if d.message != nil {
-		text, err := d.message.read(maxLine, errLineLength, left)
+		text, err := d.message.read(maxLine, errFileLength, left)
 		if err == nil {
 			if err = decodeJSON(text, &e); err != nil {
 				err = &Error{Entry: d.message.name, Err: err}

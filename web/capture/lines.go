@@ -16,12 +16,13 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// maxLine is the longest line of an export that is read, in bytes. It is also the most that is read
-// of a message.json.
+// maxLine is the longest line of an export that is read, in bytes, not counting a long body. It is
+// also the most that is read of a message.json.
 const maxLine = 64 << 20
 
 var (
-	errLineLength = fmt.Errorf("a message takes more than %d MiB", maxLine>>20)
+	errLineLength = fmt.Errorf("a message takes more than %d MiB, not counting a body that is a string", maxLine>>20)
+	errFileLength = fmt.Errorf("a message takes more than %d MiB", maxLine>>20)
 	errNoContent  = errors.New("content_header_base64 is missing: this is not a line of an export, nor a message that the management API " +
 		`or rabtap wrote. To read plain JSON as headers, wrap it as {"properties": {"headers": {…}}, "payload": "", "payload_encoding": "string"}`)
 	errTime = errors.New("received is missing, or out of range")
@@ -51,6 +52,8 @@ func readLines(ctx context.Context, f *File, s *streams, _ Config) error {
 	if head, _ := in.Peek(peeked); isLaidOut(head) {
 		return readValues(ctx, in, s)
 	}
+	filter := &bodyFilter{in: in, keep: s.retention, layout: oneEachLine}
+	in = bufio.NewReaderSize(filter, readBuffer)
 	var line []byte
 	for n := 1; ; n++ {
 		if err := ctx.Err(); err != nil {
@@ -66,7 +69,7 @@ func readLines(ctx context.Context, f *File, s *streams, _ Config) error {
 			line = bytes.TrimPrefix(line, []byte(byteOrderMark))
 		}
 		if text := bytes.TrimSpace(line); len(text) > 0 {
-			if err := s.line(text); err != nil {
+			if err := s.line(text, filter.take()); err != nil {
 				return fail(err)
 			}
 		}
@@ -79,11 +82,11 @@ func readLines(ctx context.Context, f *File, s *streams, _ Config) error {
 	}
 }
 
-func (s *streams) line(text []byte) error {
+func (s *streams) line(text []byte, long longBodies) error {
 	if !utf8.Valid(text) {
 		return errNotUTF8
 	}
-	var e exportLine
+	e := exportLine{long: long}
 	err := json.Unmarshal(text, &e)
 	if _, ok := errors.AsType[*time.ParseError](err); ok {
 		if err = unmarshalRespelled(text, &e); err != nil {
@@ -91,7 +94,7 @@ func (s *streams) line(text []byte) error {
 		}
 	}
 	if e.ContentHeader == nil {
-		if m, ok, err := parseDump(text); err != nil {
+		if m, ok, err := parseDump(text, long); err != nil {
 			return err
 		} else if ok {
 			return s.reconstruct(m)

@@ -17,13 +17,20 @@ const (
 )
 
 // warnOfLostMembers catches jq '.body.price = 2'. An export has no "body", so that makes {"price":2} the whole of it.
-func (e *exportLine) warnOfLostMembers(truncated bool) {
+func (e *exportLine) warnOfLostMembers(original fileBody, truncated bool) {
+	if original.omitted > 0 {
+		if beginsObject(original.kept) && beginsObject(e.NewBody) {
+			e.warnings = append(e.warnings, `"body" replaces the whole of a large JSON body; publish --dry-run names the members that it loses`)
+		}
+		return
+	}
+
 	var stored, added map[string]any
 	if decodeJSON(e.NewBody, &added) != nil {
 		return
 	}
 	if decodeJSON(e.Body, &stored) != nil {
-		if truncated && bytes.HasPrefix(bytes.TrimSpace(e.Body), []byte("{")) {
+		if truncated && beginsObject(e.Body) {
 			e.warnings = append(e.warnings, `"body" replaces the whole of a truncated JSON body; to keep its other members, export the queue itself`)
 		}
 		return
@@ -45,6 +52,8 @@ func (e *exportLine) warnOfLostMembers(truncated bool) {
 	}
 	e.warnings = append(e.warnings, `"body" replaces the whole body, which loses `+names+"; to keep them, "+remedy)
 }
+
+func beginsObject(text []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) }
 
 type lostMembers struct {
 	names   []string

@@ -167,6 +167,7 @@ func addresses(src, dst []byte) flowKey {
 func readCapture(ctx context.Context, f *File, s *streams, cfg Config) error {
 	series := cmp.Or(cfg.Series, new(Series))
 	flows := cmp.Or(series.flows, newFlows(*s))
+	flows.stored = s.stored
 	err := readPackets(ctx, f.in, f.format, flows)
 	if series.flows = flows; err != nil || !series.Continued {
 		flows.finish()

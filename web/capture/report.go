@@ -125,6 +125,7 @@ func (r Report) Notes() []string {
 // recorder puts messages into an archive and counts them.
 type recorder struct {
 	writer *archive.Writer
+	stored func() // if set, it is called after each message
 	Report
 }
 
@@ -133,6 +134,9 @@ func (r *recorder) record(d *wire.Delivery, received time.Time, body []byte, rem
 	r.writer.Body(body)
 	r.writer.Commit()
 	r.Messages++
+	if r.stored != nil {
+		r.stored()
+	}
 }
 
 // Method is described at Listener; a file's methods are not counted.

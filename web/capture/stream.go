@@ -17,7 +17,7 @@ const (
 	// content headers far above frame_max, but none above this.
 	maxFrame = wire.DefaultMaxHeaderBytes
 	// maxKept is how many octets a file's streams may keep in all: out of order, of frames and of
-	// contents not complete.
+	// contents not complete. A higher limit on a body raises it.
 	maxKept = 128 << 20
 	// largeBuffer is the size above which an empty buffer is given up rather than used again.
 	largeBuffer = 1 << 20
@@ -38,6 +38,9 @@ type keeping struct {
 	kept      int        // octets that streams keep now
 	most      int        // the bound on kept
 	spare     []*content // emptied, to be used again
+
+	retention  retention
+	inProgress int // bytes that count toward retention.inProgress
 }
 
 // maxSpare is how many contents wait to be used again.
@@ -398,8 +401,13 @@ func (s *stream) body(c *content, b []byte) {
 	b = b[:min(uint64(len(b)), c.left)]
 	c.left -= uint64(len(b))
 	b = b[:min(len(b), s.shared.bodyLimit-len(c.body))]
-	if unbroken && s.shared.kept+len(b) <= s.shared.most/4*3 && s.reserve(c, len(b)) {
+	if !unbroken {
+		return
+	}
+	if b = s.shared.admit(c, b); s.shared.kept+len(b) <= s.shared.most/4*3 && s.reserve(c, len(b)) {
+		s.shared.inProgress -= s.shared.retention.counted(len(c.body))
 		c.body = append(c.body, b...)
+		s.shared.inProgress += s.shared.retention.counted(len(c.body))
 	}
 }
 
@@ -412,6 +420,7 @@ func (s *stream) finish(channel uint16) {
 	}
 	delete(s.contents, channel)
 	s.shared.kept -= c.reserved
+	s.shared.inProgress -= s.shared.retention.counted(len(c.body))
 	defer s.shared.reuse(c)
 	if c.received.IsZero() {
 		return

@@ -27,23 +27,27 @@ func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
 	}
 	head, _ := in.Peek(peeked)
 	inArrays := bytes.HasPrefix(bytes.TrimSpace(head), []byte("["))
-	lines := &lineCounter{Reader: transform.NewReader(in, encoding.UTF8Validator)}
+	filter := &bodyFilter{in: in, keep: s.retention, layout: inSequence}
+	if inArrays {
+		filter.layout = asItems
+	}
+	lines := &lineCounter{Reader: transform.NewReader(filter, encoding.UTF8Validator)}
 	limited := &io.LimitedReader{R: lines, N: maxLine}
 	values := json.NewDecoder(limited)
 	for open := false; ctx.Err() == nil; limited.N = maxLine {
 		var err error
-		at := values.InputOffset()
+		at := values.InputOffset() + filter.removed
 		if inArrays && (!open || !values.More()) {
 			_, err = values.Token() // a bracket
 			open = open != (err == nil)
 		} else {
 			var text json.RawMessage
 			if err = values.Decode(&text); err == nil {
-				err = s.line(text)
+				err = s.line(text, filter.take())
 			}
 		}
 		switch {
-		case errors.Is(err, encoding.ErrInvalidUTF8):
+		case errors.Is(err, encoding.ErrInvalidUTF8), errors.Is(err, errNotUTF8):
 			return &Error{Line: lines.ends + 1, Err: errNotUTF8}
 		case err != nil && limited.N == 0:
 			err = errLineLength

@@ -111,7 +111,7 @@ func (r *fileReader) snapshot() source.Status {
 	return s
 }
 
-func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Report, error) {
+func (r *fileReader) readFile(ctx context.Context, f *capture.File, mustFit bool) (capture.Report, error) {
 	if r.spec.Stdin != nil {
 		stop := context.AfterFunc(ctx, func() { _ = r.spec.Stdin.Close() }) // what fills a pipe may never end
 		defer stop()
@@ -124,7 +124,7 @@ func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Rep
 	r.series.Continued = stem != "" && next < len(r.files) && rotationOf(r.files[next].Name()) == stem &&
 		r.files[next].Name() != f.Name() && r.files[next].Format() == f.Format()
 	bodyLimit := max(r.cfg.BodyLimit, r.archive.WholeBodyLimit())
-	report, err := f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: bodyLimit, Series: &r.series})
+	report, err := f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: bodyLimit, Series: &r.series, MustFit: mustFit})
 	if report.Partial || report.Missing > 0 {
 		r.partial.Store(true)
 	}
@@ -146,7 +146,7 @@ func (r *fileReader) replay(ctx context.Context) (trouble error) {
 	log, empty := r.cfg.Logger, true
 	allSkipped := r.spec.MayBeEmpty
 	for _, f := range r.files {
-		report, err := r.readFile(ctx, f)
+		report, err := r.readFile(ctx, f, false)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -191,12 +191,12 @@ func (s *Supervisor) Load(ctx context.Context, name string) (loaded []Loaded, er
 			continue
 		}
 		for _, f := range m.files.files {
-			report, err := m.files.readFile(ctx, f)
+			report, err := m.files.readFile(ctx, f, true)
+			if errors.Is(err, capture.ErrFull) {
+				return nil, specErrorf("%s has more messages than fit into %s", f.Name(), s.cfg.Hints.Memory)
+			}
 			if err != nil {
 				return nil, err
-			}
-			if m.Archive.Stats().Evicted > 0 {
-				return nil, specErrorf("%s has more messages than fit into %s", f.Name(), s.cfg.Hints.Memory)
 			}
 			if m.files.skips(report) {
 				logNotes(s.cfg.Logger, f.Name(), report)

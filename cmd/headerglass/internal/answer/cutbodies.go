@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -22,12 +23,18 @@ type CutBodies struct {
 
 	partlyRead         int
 	partlyDecompressed int
+	tooLarge           int // to be read back
 }
 
 // Add counts a message that is written in format f. The formats with columns have no bodies.
 func (c *CutBodies) Add(f export.Format, m archive.Message) {
-	if !f.Columns {
-		c.add(m)
+	if f.Columns {
+		return
+	}
+
+	c.add(m)
+	if m.BodySize() > capture.MaxBody && !m.BodyRedacted() {
+		c.tooLarge++
 	}
 }
 
@@ -53,8 +60,15 @@ func (c *CutBodies) addFlat(line []byte, m archive.Message) {
 	}
 }
 
-// Warn prints one line if a body was cut. hint says how to get the bodies that were read in part.
+// Warn prints one line if a body was cut, and one if a body is too large to read back. hint says how to get the
+// bodies that were read in part.
 func (c *CutBodies) Warn(stderr io.Writer, hint string) {
+	if n := c.tooLarge; n > 0 {
+		_, _ = fmt.Fprintf(stderr, "headerglass: warning: %s %s a body above %d MiB, which is too large to read back: "+
+			"save such messages with another client, and export the rest with -q '$size <= %d'\n",
+			plural.Of(n, "message"), plural.Verb(n, "has", "have"), capture.MaxBody>>20, capture.MaxBody)
+	}
+
 	var hints []string
 	if c.partlyRead > 0 {
 		hints = append(hints, hint)
