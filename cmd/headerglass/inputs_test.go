@@ -106,11 +106,11 @@ func TestInputs_APipeIsRefusedAsSoonAsItCannotFit(t *testing.T) {
 		args []string
 		want string
 	}{
-		{lines, []string{"publish", "--exchange=e"}, "stdin has more messages than fit into --memory 1MiB"},
+		{lines, []string{"publish", "--dry-run", "--exchange=e"}, "stdin has more messages than fit into --memory 1MiB"},
 		{lines, []string{"query", "--count"}, "stdin has more messages than fit into --memory 1MiB"},
 		{lines, []string{"export", "--out=-"}, "stdin has more messages than fit into --memory 1MiB"},
-		{lines, []string{"publish", "--exchange=e", head}, "stdin has a larger body than fits into --memory 1MiB"},
-		{"PK\x03\x04" + lines, []string{"publish", "--exchange=e"}, "save it as a file"},
+		{lines, []string{"publish", "--dry-run", "--exchange=e", head}, "stdin has a larger body than fits into --memory 1MiB"},
+		{"PK\x03\x04" + lines, []string{"publish", "--dry-run", "--exchange=e"}, "save it as a file"},
 	} {
 		pipe := &endlessText{text: tt.text}
 		var errs bytes.Buffer

@@ -80,7 +80,15 @@ func TestNodeTheLargestBodyComesBackFromEveryFile(t *testing.T) {
 	a.expectOnly(nil)
 }
 
-// Releases differ in the members that describe a body. Whether a body is long decides how it is read, not how long it is.
+func TestPublishPlan_NamesTheMemoryLimitThatCutsABody(t *testing.T) {
+	t.Parallel()
+	const size = 2 << 20
+
+	_, out, _ := runCLI(t, dumpWithBody(string(stampedBody(size)), size), "publish", "--dry-run", "--exchange=e", "--memory=1MiB", "-")
+	wantSaid(t, out, "1 message with a truncated body", "does not fit into --memory 1MiB")
+}
+
+// Releases differ in the members that describe a body. A body of 1 MiB is read in the same way as the largest.
 func TestRelease_ALongBodyInItsExportIsReadWhole(t *testing.T) {
 	body := stampedBody(1 << 20)
 

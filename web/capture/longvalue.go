@@ -140,9 +140,11 @@ func (v *longValue) kept() (n int) {
 	return n
 }
 
-// asText returns the body of a member that is text. short is the member as encoding/json has read it.
+// asText returns the body of a member that is text, and frees its other reading. short is the member as
+// encoding/json has read it.
 func (l longBodies) asText(member string, short []byte) fileBody {
 	if long := l[member]; long != nil {
+		long.decoded = nil
 		return long.text.body()
 	}
 	return fileBody{kept: short}
@@ -156,6 +158,7 @@ func (l longBodies) asBase64(member string, short []byte) (body fileBody, valid 
 	case long.decoded == nil:
 		return fileBody{}, false
 	default:
+		long.text = nil
 		return long.decoded.body(), true
 	}
 }

@@ -43,8 +43,8 @@ func TestALongValueDoesNotDependOnItsPieces(t *testing.T) {
 			}
 		}
 
-		bodies := longBodies{memberPayload: long}
-		if got := bodies.asText(memberPayload, nil); string(got.kept) != text {
+		bodies := longBodies{memberPayload: long, memberBody: new(*long)}
+		if got := bodies.asText(memberBody, nil); string(got.kept) != text {
 			t.Fatalf("%s: got the text %q, want %q", raw, got.kept, text)
 		}
 		if got, valid := bodies.asBase64(memberPayload, nil); valid != (notBase64 == nil) || (valid && !bytes.Equal(got.kept, decoded)) {

@@ -31,7 +31,7 @@ func retentionOf(cfg Config) retention {
 		r.inProgress = min(r.inProgress, max(memory/spareShare, r.whole))
 	}
 
-	r.ofLongLine = max(memory/spareShare, leastHeadroom)
+	r.ofLongLine = max(memory/spareShare, leastHeadroom/2, r.whole) // its pieces are copied once
 	if cfg.MustFit {
 		r.ofLongLine = memory - 1 // a body that fills the memory leaves no room for its header
 	}
