@@ -169,7 +169,8 @@ func liveHeap() uint64 {
 
 func (w *heapWatcher) Read(p []byte) (int, error) {
 	const every = 128
-	if w.reads++; w.reads%every == 0 {
+	w.reads++
+	if w.reads%every == 0 {
 		w.peak = max(w.peak, liveHeap())
 	}
 	return w.Reader.Read(p)

@@ -32,7 +32,8 @@ func sendAtOnce(a *archive.Archive, sizes ...int) (peak int) {
 	for from := 0; from < len(zeros); from += frameBytes {
 		channel = 0
 		for _, size := range sizes {
-			if channel++; from < size {
+			channel++
+			if from < size {
 				s.data(wire.AppendBody(nil, channel, zeros[from:min(from+frameBytes, size)], 2*frameBytes), noon)
 			}
 			peak = max(peak, shared.kept)
