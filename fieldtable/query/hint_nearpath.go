@@ -74,7 +74,8 @@ func (p *nearPaths) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) (i
 
 // isWorthReading chooses the messages whose paths are collected. Past the first ones, few are worth their cost.
 func (p *nearPaths) isWorthReading(encoded []byte) bool {
-	const firstMessages, laterStride, mostMentioning = 32, 16, 200
+	const firstMessages, laterStride = 32, 16
+	const mostMentioning = 200
 
 	p.read++
 	if p.read <= firstMessages || p.read%laterStride == 0 || len(p.seen) == 0 {

@@ -10,8 +10,12 @@ import (
 )
 
 // Settled reports whether no further message can lead to a hint about a value. matched says that the filter has a match,
-// which shows that the conditions that it requires have held.
+// which shows that the conditions that it requires have held. It is for a sample of stored messages, in which each path
+// costs a search, so it gives up all but the first paths.
 func (s *ValueSample) Settled(matched bool) bool {
+	const mostSearchedPaths = 32
+	s.paths = s.paths[:min(len(s.paths), mostSearchedPaths)]
+
 	settled := len(s.searches) == 0 && len(s.markup) == 0
 	for _, p := range s.paths {
 		p.held = p.held || (matched && p.required)
