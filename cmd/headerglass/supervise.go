@@ -86,5 +86,8 @@ func loadContract(files []string, log *slog.Logger) (archive.Contract, error) {
 	for _, note := range agreed.Notes() {
 		log.Info("contract: " + note)
 	}
+	for _, warning := range agreed.Warnings() {
+		log.Warn("contract: " + warning)
+	}
 	return agreed, nil
 }

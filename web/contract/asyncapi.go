@@ -27,6 +27,7 @@ type finder struct {
 	byPlace   map[string]*declared
 	found     []*declared
 	skipped   []string
+	layers    []node // the messages and their traits
 }
 
 // children returns the members of an object by name, or the items of an array, with references resolved.
@@ -107,6 +108,7 @@ func (f *finder) read(n node, m *declared) error {
 	} else {
 		layers = append(layers, n)
 	}
+	f.layers = append(f.layers, layers...)
 	for _, layer := range layers {
 		bindings, _ := f.resolve(layer.child("bindings")) // without them, it has one name fewer
 		m.names = append(m.names, layer.text("name"), layer.text("messageId"), bindings.text("amqp", "messageType"))

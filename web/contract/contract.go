@@ -25,7 +25,7 @@ type Contract struct {
 	patterns          []patterned
 	strict            []*jsonschema.Schema
 	named             map[string]bool // the headers added in transit that a document names
-	notes             []string
+	notes, warnings   []string
 
 	checked, violate atomic.Uint64
 }

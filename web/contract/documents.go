@@ -217,7 +217,7 @@ func (d *documents) schema(n node) (_ any, err error) {
 	}
 	format := n.text("schemaFormat")
 	if n.child("schema").value != nil {
-		if format != "" && !strings.HasPrefix(format, "application/schema+") && !strings.HasPrefix(format, "application/vnd.aai.asyncapi") {
+		if !isJSONSchema(format) {
 			return nil, fmt.Errorf("its schemaFormat is %s: %w", format, errFormat)
 		}
 		if n, err = d.resolve(n.child("schema")); err != nil {
@@ -225,6 +225,10 @@ func (d *documents) schema(n node) (_ any, err error) {
 		}
 	}
 	return standalone(n.file, n.value), nil
+}
+
+func isJSONSchema(format string) bool {
+	return format == "" || strings.HasPrefix(format, "application/schema+") || strings.HasPrefix(format, "application/vnd.aai.asyncapi")
 }
 
 // merge applies a JSON Merge Patch, as AsyncAPI does with traits. Both are standalone schemas.

@@ -30,6 +30,9 @@ func Load(files ...string) (*Contract, error) {
 // Notes lists each schema that was read, and each part that was skipped.
 func (c *Contract) Notes() []string { return c.notes }
 
+// Warnings names each key that is ignored, although it is nearly a keyword.
+func (c *Contract) Warnings() []string { return c.warnings }
+
 // add reads a document in YAML or JSON.
 func (c *Contract) add(file string, text []byte) (err error) {
 	d := &documents{dir: filepath.Dir(file), read: map[string]any{}}
@@ -44,8 +47,10 @@ func (c *Contract) add(file string, text []byte) (err error) {
 	compiler.DefaultDraft(jsonschema.Draft7) // as in AsyncAPI
 	compiler.UseLoader(d)
 	before := len(c.strict)
-	if version := root.child("asyncapi").value; version != nil {
-		f := finder{documents: d, traitsWin: fmt.Sprint(version) < "3", byPlace: map[string]*declared{}}
+
+	version := root.child("asyncapi").value
+	f := finder{documents: d, traitsWin: fmt.Sprint(version) < "3", byPlace: map[string]*declared{}}
+	if version != nil {
 		if err = f.document(root); err != nil {
 			return fmt.Errorf("%s: %s", file, sentence(err))
 		}
@@ -55,18 +60,28 @@ func (c *Contract) add(file string, text []byte) (err error) {
 				return fmt.Errorf("%s at %s is not a valid schema: %s", file, m.at[strings.IndexByte(m.at, '#'):]+"/headers", sentence(err))
 			}
 		}
-		if len(c.strict) == before {
-			return fmt.Errorf("%s is AsyncAPI %v, but none of its messages has a headers schema that constrains anything; "+
-				"such a schema lists the headers under properties", file, version)
-		}
 	} else if err = c.declare(compiler, root.file, &declared{at: root.String(), headers: root.value}); err != nil {
 		return fmt.Errorf("%s at # is not a valid schema: %s", file, sentence(err))
-	} else if len(c.strict) == before {
-		return fmt.Errorf("%s constrains nothing; a JSON Schema lists the headers under properties", file)
 	}
 	for _, text := range d.text {
 		c.noteNamedHeaders(text)
 	}
+
+	// This comes last, because it may read files that no rule uses.
+	var misspelled []string
+	var ifEmpty string
+	if version != nil {
+		misspelled = d.misspelledInMessages(f.layers)
+		ifEmpty = fmt.Sprintf("is AsyncAPI %v, but none of its messages has a headers schema that constrains anything; "+
+			"such a schema lists the headers under properties", version)
+	} else {
+		misspelled = d.misspelledInSchema(root)
+		ifEmpty = "constrains nothing; a JSON Schema lists the headers under properties"
+	}
+	if len(c.strict) == before {
+		return fmt.Errorf("%s %s", file, strings.Join(append([]string{ifEmpty}, misspelled...), "; "))
+	}
+	c.warnings = append(c.warnings, misspelled...)
 	return nil
 }
 
