@@ -125,7 +125,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	if endless {
 		return nil
 	}
-	return incomplete(ctx, std.err, covered, brokerAdvice())
+	return incomplete(ctx, std.err, covered, brokerAdvice(covered))
 }
 
 func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q sources.Query) error {

@@ -67,7 +67,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	case covered.Why == sources.ShortBody:
 		why = "the bodies of the rest are truncated, so their causes are unknown; raise --body-limit"
 	case covered.Why == sources.ShortHeld && covered.Shared:
-		why = "the queue's worker holds the rest; to see new messages as they arrive, use query --follow"
+		why = otherConsumer + " held the rest, or was taking it; run this again when it has left, " +
+			"or use query --follow to see new messages as they arrive"
 	case covered.Why == sources.ShortHeld:
 		why = "another client holds the rest unacked"
 	case covered.Why == sources.ShortDelayed:
@@ -89,11 +90,16 @@ func noteReadyOnly(stderr io.Writer, readyOnly bool) {
 	}
 }
 
-func brokerAdvice() map[sources.Shortfall]string {
-	return map[sources.Shortfall]string{
-		sources.ShortWindow: "the rest is beyond --window or a limit named above; " +
-			"with other consumers, a read stops at 1000 messages unless --window gives a number",
+// otherConsumer names both, because AMQP only counts consumers.
+const otherConsumer = "another consumer (a worker, or a second headerglass)"
+
+func brokerAdvice(covered sources.Coverage) map[sources.Shortfall]string {
+	advice := "the rest is beyond --window or a limit named above"
+	if covered.Shared {
+		advice = otherConsumer + " may have held a part of the rest; run this again when it has left. " +
+			"Beside a consumer, a read stops at 1000 messages, or at the number that --window gives"
 	}
+	return map[sources.Shortfall]string{sources.ShortWindow: advice}
 }
 
 // explorerAdvice names no remedy for unread messages, because the coverage does not say which one applies. Scan all is

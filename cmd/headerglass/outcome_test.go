@@ -13,12 +13,15 @@ func TestIncompleteAdvisesWhatHelps(t *testing.T) {
 		covered   sources.Coverage
 		want, not string
 	}{
-		{sources.Coverage{Why: sources.ShortHeld, Shared: true}, "worker holds the rest; to see new messages as they arrive, use query --follow", "window"},
+		{sources.Coverage{Why: sources.ShortHeld, Shared: true}, "a second headerglass) held the rest", "window"},
+		{sources.Coverage{Why: sources.ShortHeld, Shared: true}, "use query --follow", "window"},
+		{sources.Coverage{Why: sources.ShortWindow, Shared: true}, "another consumer", "beyond"},
+		{sources.Coverage{Why: sources.ShortWindow}, "beyond --window", "consumer"},
 		{sources.Coverage{Why: sources.ShortWindow, Shared: true}, "--window", "--follow"},
 		{sources.Coverage{Why: sources.ShortHeld}, "another client holds the rest", "--follow"},
 	} {
 		var said strings.Builder
-		err := incomplete(t.Context(), &said, c.covered, brokerAdvice())
+		err := incomplete(t.Context(), &said, c.covered, brokerAdvice(c.covered))
 
 		if got := said.String(); err == nil || !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
 			t.Errorf("%+v: got %v and %q, want %q and no %q", c.covered, err, got, c.want, c.not)

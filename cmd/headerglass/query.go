@@ -277,7 +277,7 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 	if a.Unexplained != nil {
 		_, _ = fmt.Fprintf(stderr, "headerglass: the groups have no start times and no explanations: %v\n", a.Unexplained)
 	}
-	advice := brokerAdvice()
+	advice := brokerAdvice(covered)
 	if c.Server != "" {
 		advice = explorerAdvice()
 		if covered.Unlisted { // the reason is not printed here, as it is after a search of this command

@@ -11,20 +11,22 @@ import (
 func TestCoverageAtEndBlamesTheWindowOnlyForReadyMessages(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		consumers, unread uint64
-		end               source.PassEnd
-		want              sources.Shortfall
+		consumers, unread, ready uint64
+		end                      source.PassEnd
+		want                     sources.Shortfall
 	}{
-		"a worker holds the rest":        {1, 0, source.PassWhole, sources.ShortHeld},
-		"a worker took counted messages": {1, 5, source.PassSilence, sources.ShortHeld},
-		"a backlog beside a worker":      {1, 5, source.PassWindow, sources.ShortWindow},
-		"silence without a worker":       {0, 5, source.PassSilence, sources.ShortWindow},
-		"everything":                     {0, 0, source.PassWhole, ""},
+		"a worker holds the rest":        {1, 0, 0, source.PassWhole, sources.ShortHeld},
+		"a worker took counted messages": {1, 5, 0, source.PassSilence, sources.ShortHeld},
+		"a backlog beside a worker":      {1, 5, 5, source.PassWindow, sources.ShortWindow},
+		"a second query has subscribed":  {1, 5, 3, source.PassConsumer, sources.ShortHeld},
+		"it holds all beyond the window": {1, 5, 0, source.PassWindow, sources.ShortHeld},
+		"silence without a worker":       {0, 5, 0, source.PassSilence, sources.ShortWindow},
+		"everything":                     {0, 0, 0, source.PassWhole, ""},
 	} {
 		const read = 60
 		status := source.Status{
 			Mode: source.Peek, ObservedAt: time.Unix(1, 0), Consumers: c.consumers,
-			Stored: read, Depth: read + c.unread, Unread: c.unread,
+			Stored: read, Depth: read + c.unread, Unread: c.unread, Ready: c.ready,
 			Pass: source.Pass{Read: read, Unread: c.unread, End: c.end},
 		}
 
