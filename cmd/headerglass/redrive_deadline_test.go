@@ -8,6 +8,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 const (
@@ -82,6 +84,60 @@ func deadlinePassesBeforeTheTrial(a *actingOn) {
 		a.consumeOrders(func(string) bool { return false })
 	})
 	a.expectOnly(nil)
+}
+
+func TestNodeDeadlinesThatAreNoTime(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.rejectedTasks("20200101T1200Z", "2020-01-01T24:00:00", "2020-W01-1", nil)
+
+	for _, value := range []string{"int32=0", "int64=0", "bool=false", "float64=0"} {
+		a.act(exitFailed, "redrive", "--all|--queue|dlq|--set|expires:"+value, "4 messages cannot go", "would crash the Celery worker")
+	}
+	a.expectOnly(map[string]int{"dlq": 4})
+
+	a.act(exitOK, "redrive", "--all|--queue|dlq", `warning: the deadline in header "expires" cannot be read`, "removes it (3 messages)")
+	a.expectOnly(map[string]int{"orders": 4})
+}
+
+func TestNodeTheRefusalsDeleteRemovesOnlyOverdueTasks(t *testing.T) {
+	t.Parallel()
+	const overdue = "instant(expires) < NOW()"
+	a := startActing(t, sharedNode.Node(t))
+	a.rejectedTasks(pastDeadline, distantDeadline, nil, time.Unix(1600000000, 0), "2020-01-02T03:04:05", "2020-01-02")
+
+	a.act(exitFailed, "redrive", "--all|--queue|dlq|--dry-run", "4 messages cannot go", "delete -q '"+overdue+"'")
+	a.act(exitOK, "delete", "--queue|dlq|-q|"+overdue, "4 messages deleted.")
+	a.act(exitOK, "redrive", "--all|--queue|dlq")
+	a.expect("orders", "1 2")
+	a.expectOnly(nil)
+}
+
+func TestNodeDeletingAnOverdueTaskFreesAQuorumQueue(t *testing.T) {
+	testtier.Exhaustive(t)
+	a := startActing(t, sharedNode.Node(t))
+	if a.freeRequeue {
+		t.Skip("reading costs no delivery")
+	}
+
+	const limit = 10
+	task := func(expires string) func(*amqp.Publishing) {
+		return func(m *amqp.Publishing) {
+			m.Headers = amqp.Table{"lang": "py", "task": "shop.order", "id": m.MessageId, "expires": expires}
+		}
+	}
+	a.filled("dlq", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(limit)}, 1, task(pastDeadline))
+	for range limit / 2 {
+		a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "delete -q 'instant(expires) < NOW()'")
+	}
+
+	a.put("", "dlq", 1, 2, task(distantDeadline))
+	a.untilWaiting(t, "dlq", 2)
+	a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "--accept low-limit")
+	a.untilWaiting(t, "dlq", 2)
+	a.act(exitOK, "delete", "--queue|dlq|-q|instant(expires) < NOW()|--accept|low-limit", "1 message deleted.")
+	a.act(exitOK, "redrive", "--all|--queue|dlq|--to|q", "1 message redriven.")
+	a.expectOnly(map[string]int{"q": 1})
 }
 
 func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {

@@ -21,18 +21,27 @@ func (out *outgoing) readDeadline() {
 	table, _ := wire.ViewContentHeader(out.header).HeaderTable()
 	out.deadline = framework.Message{Headers: fieldtable.View(table, fieldtable.RabbitMQ())}.Deadline()
 
-	if d := out.deadline; d != nil {
+	switch d := out.deadline; {
+	case d == nil:
+	case d.Unreadable:
+		out.note(fmt.Sprintf("warning: the deadline in header %q cannot be read, so it is not checked; %s discards the message if it has passed, "+
+			"and rejects it if it is not a time; --unset %[1]s removes it", d.Header, d.Framework))
+	default:
 		out.note(fmt.Sprintf("note: there is a deadline, so %s discards what no worker starts in time; --unset %s removes it", d.Framework, d.Header))
 	}
 }
 
 // whyMissed leaves out the time, which may be redacted, and would give each message a reason of its own.
 func whyMissed(d *framework.Deadline) string {
-	harm := fmt.Sprintf("its deadline has passed, so %s would discard it without running it", d.Framework)
+	send := fmt.Sprintf("--unset %s sends it without a deadline", d.Header)
 	if d.Empty {
-		harm = fmt.Sprintf("its deadline is empty, which would crash the %s worker", d.Framework)
+		return fmt.Sprintf("its deadline is empty, zero or false, which would crash the %s worker; %s", d.Framework, send)
 	}
-	return fmt.Sprintf("%s; --unset %s sends it without a deadline", harm, d.Header)
+
+	// Before RabbitMQ 4.3, a task that stays in a quorum queue loses a delivery to each scheduled redrive, until the
+	// whole queue is refused for its sake.
+	return fmt.Sprintf("its deadline has passed, so %s would discard it without running it; %s, and delete -q 'instant(%s) < NOW()' removes it",
+		d.Framework, send, d.Header)
 }
 
 func (it *item) overdue() bool { return it.deadline.Missed(time.Now()) }

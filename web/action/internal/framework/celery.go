@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
@@ -30,33 +31,46 @@ func celeryResets(m Message) []headeredit.Edit {
 
 func celeryDelayed(m Message) bool { return query.IsCeleryTask(m.Headers) && m.count("retries") > 0 }
 
-// celeryDeadline reads the header expires as celery/worker/request.py does. A null is no deadline. Nor is a value that
-// the worker cannot parse: it rejects that task, which then is a dead letter again. Only empty text crashes the worker.
+// celeryDeadline reads the header expires as celery/worker/request.py does. A null is no deadline. The worker rejects a
+// task with a value that it cannot parse, but it parses more forms than parseCeleryTime, such as week dates.
 func celeryDeadline(m Message) *Deadline {
 	if _, isTask := celeryID(m); !isTask {
 		return nil
 	}
 
 	deadline := &Deadline{Framework: "Celery", Header: "expires"}
-	value, _ := m.Headers.Get(deadline.Header)
-	if stamp, isStamp := value.Timestamp(); isStamp {
-		deadline.At = time.Unix(stamp.Value, 0)
-		return deadline
-	}
-
-	text, isText := Text(m.Headers, deadline.Header)
-	if !isText {
+	value, exists := m.Headers.Get(deadline.Header)
+	if !exists || value.Kind() == fieldtable.KindVoid {
 		return nil
 	}
-	if text == "" {
-		deadline.Empty = true
-		return deadline
-	}
-	if at, isTime := parseCeleryTime(text); isTime {
+
+	text, _ := Text(m.Headers, deadline.Header)
+	if stamp, isStamp := value.Timestamp(); isStamp {
+		deadline.At = time.Unix(stamp.Value, 0)
+	} else if at, isTime := parseCeleryTime(text); isTime {
 		deadline.At = at
-		return deadline
+	} else {
+		deadline.Empty = isFalseInPython(value)
+		deadline.Unreadable = !deadline.Empty
 	}
-	return nil
+	return deadline
+}
+
+// isFalseInPython finds the values that crash a worker: it parses them to None, and then asks that for its time zone.
+func isFalseInPython(v fieldtable.Value) bool {
+	if truth, ok := v.Bool(); ok {
+		return !truth
+	}
+	if n, ok := v.Int64(); ok {
+		return n == 0
+	}
+	if f, ok := v.Float64(); ok {
+		return f == 0
+	}
+	if d, ok := v.Decimal(); ok {
+		return d.Unscaled == 0
+	}
+	return len(v.Raw()) == 0 // text, bytes, a table or an array
 }
 
 // parseCeleryTime reads the calendar dates of ISO 8601, since a publisher may pass any such text. The worker takes a

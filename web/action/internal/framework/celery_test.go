@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
 
 func TestTaskAndIDAloneAreNotCelery(t *testing.T) {
@@ -72,4 +73,27 @@ func taskExpiring(expires any, lacking string) Message {
 		}
 	})
 	return Message{Headers: fieldtable.View(table, fieldtable.RabbitMQ())}
+}
+
+func TestCeleryDeadlinesThatAreNoTime(t *testing.T) {
+	empty := Deadline{Framework: "Celery", Header: "expires", Empty: true}
+	unreadable := Deadline{Framework: "Celery", Header: "expires", Unreadable: true}
+
+	for encoded, want := range map[string]Deadline{
+		"t\x00": empty, "b\x00": empty, "B\x00": empty, "s\x00\x00": empty, "u\x00\x00": empty,
+		"I\x00\x00\x00\x00": empty, "f\x80\x00\x00\x00": empty, "D\x02\x00\x00\x00\x00": empty,
+		"l\x00\x00\x00\x00\x00\x00\x00\x00": empty, "d\x00\x00\x00\x00\x00\x00\x00\x00": empty,
+		"S\x00\x00\x00\x00": empty, "x\x00\x00\x00\x00": empty, "A\x00\x00\x00\x00": empty, "F\x00\x00\x00\x00": empty,
+
+		"t\x01": unreadable, "I\x00\x00\x00\x3c": unreadable, "S\x00\x00\x00\x010": unreadable, "A\x00\x00\x00\x01V": unreadable,
+		"S\x00\x00\x00\x0e20200101T1200Z": unreadable, "S\x00\x00\x00\x132020-01-01T24:00:00": unreadable,
+		"S\x00\x00\x00\x0a2020-W01-1": unreadable,
+	} {
+		table := headeredit.With(taskExpiring(nil, "").Headers.Encoded(), "expires", []byte(encoded))
+
+		got := Message{Headers: fieldtable.View(table, fieldtable.RabbitMQ())}.Deadline()
+		if got == nil || *got != want || got.Missed(time.Now()) != want.Empty {
+			t.Errorf("expires %q: got %+v, want %+v", encoded, got, want)
+		}
+	}
 }

@@ -117,12 +117,14 @@ func (m Message) Resets() []headeredit.Edit {
 type Deadline struct {
 	Framework, Header string
 	At                time.Time
-	// Empty says that the header has no value, so that the message is never handled. At is zero then.
+	// Empty says that the header is empty, zero or false, so that the message is never handled. At is zero then.
 	Empty bool
+	// Unreadable says that At is unknown. The consumer may be able to read it.
+	Unreadable bool
 }
 
 // Missed reports whether a message that is sent now would not be handled. It is false for a nil Deadline.
-func (d *Deadline) Missed(now time.Time) bool { return d != nil && now.After(d.At) }
+func (d *Deadline) Missed(now time.Time) bool { return d != nil && !d.Unreadable && now.After(d.At) }
 
 // Deadline returns nil if the message has none. Wolverine's deliver-by and the time-to-be-received of Rebus and
 // NServiceBus are none: their RabbitMQ transports set the expiration when they publish, and check nothing on delivery.
