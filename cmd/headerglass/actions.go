@@ -199,6 +199,7 @@ func (f *actionFlags) act(
 	r.Rate = f.Rate
 	r.DryRun = f.DryRun
 	r.Unattended = f.Yes
+	r.Redact = planRedaction(std)
 	var bar *progress
 	r.Confirm = func(ctx context.Context, p *action.Plan) error {
 		printPlanRows(std, &r, p)

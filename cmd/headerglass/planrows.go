@@ -11,6 +11,21 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
+// redactionOfEnv reads the explorer's variable. An action has no --redact, but whoever has set the variable does not
+// want those values on the screen.
+func redactionOfEnv(std stdio) (*archive.Redaction, error) {
+	return archive.ParseRedaction(std.env.get("HEADERGLASS_REDACT"))
+}
+
+// planRedaction hides every header if the variable is not valid.
+func planRedaction(std stdio) *archive.Redaction {
+	redaction, err := redactionOfEnv(std)
+	if err != nil {
+		redaction, _ = archive.ParseRedaction("*") // it cannot fail
+	}
+	return redaction
+}
+
 // printPlanRows shows the first messages of a plan on a terminal. Piped output is read by scripts and ends up in
 // logs, so it gets no message's content.
 func printPlanRows(std stdio, r *action.Request, p *action.Plan) {
@@ -19,8 +34,7 @@ func printPlanRows(std stdio, r *action.Request, p *action.Plan) {
 		return
 	}
 
-	// An action has no --redact. But whoever has set the explorer's variable does not want those values on the screen.
-	redaction, err := archive.ParseRedaction(std.env.get("HEADERGLASS_REDACT"))
+	redaction, err := redactionOfEnv(std)
 	if err != nil {
 		printNotes(std.err, []string{"the messages are not shown, because HEADERGLASS_REDACT is not valid: " + err.Error()})
 		return

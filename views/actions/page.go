@@ -94,6 +94,8 @@ type Job struct {
 	Offer  Offer
 	// Deadline is nil unless messages stay because of their deadline.
 	Deadline *DeadlineOffer
+	// Elsewhere is a new plan without the messages that have failed at another site.
+	Elsewhere Offer
 
 	// Refusal says why the form of this page was just refused. Edited is that form, if its options differ from Asked.
 	Refusal string

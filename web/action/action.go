@@ -73,6 +73,8 @@ type Request struct {
 	Dialect *fieldtable.Dialect
 	// NoMatchHint replaces the plan's own hints if Filter selects nothing.
 	NoMatchHint string
+	// Redact has the values that the plan must not quote when it names another site. A Desk has its own.
+	Redact *archive.Redaction
 	// ID is the action to restore, or "last".
 	ID string
 	// To is the queue that all messages are sent to, instead of their origins.

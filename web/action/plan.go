@@ -31,6 +31,7 @@ type Plan struct {
 
 	trialWaived bool                   // by whoever has confirmed it
 	trialResult actionplan.TrialResult // in the question about the rest
+	elsewhere   actionplan.Elsewhere
 }
 
 func (r *run) describe() *Plan {
@@ -46,6 +47,8 @@ func (r *run) describe() *Plan {
 		omitted += q.plan.Others.Omitted + q.plan.Others.Undecided
 	}
 
+	r.spellOutTimes(p)
+	r.warnOfOtherSites(p)
 	if n := r.budget.inherited; n > 0 {
 		p.say(fmt.Sprintf("The limit includes the %s that an interrupted run has %s.", plural.Of(n, "message"), r.Verb.past()))
 	}
@@ -68,6 +71,25 @@ func (r *run) describe() *Plan {
 		p.say(p.Question)
 	}
 	return p
+}
+
+// spellOutTimes shows what the selection's durations stand for, since 6m may have been meant as months.
+func (r *run) spellOutTimes(p *Plan) {
+	if r.Filter != nil {
+		for _, meaning := range r.Filter.TimeMeanings() {
+			p.say("In the filter, " + meaning + ".")
+		}
+	}
+
+	// Every queue of a page's plan has the same range.
+	if len(r.queues) == 0 {
+		return
+	}
+	if chosen := r.queues[0].Chosen; chosen != nil && chosen.others != nil {
+		if sentence := chosen.others.Range(); sentence != "" {
+			p.say(sentence)
+		}
+	}
 }
 
 func (r *run) total(count int) string {

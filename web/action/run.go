@@ -25,6 +25,7 @@ type common struct {
 	// planID is empty for a queue that was named alone, whose error is the run's.
 	planID     string
 	budget     limitBudget
+	sites      *siteCheck
 	promised   promisedRoom
 	copies     *copyLedger // nil: copies are sent too
 	heldQueues int
@@ -41,6 +42,7 @@ func newRun(request Request, parts []Part, planID string) *run {
 		planID:   planID,
 		budget:   limitBudget{limit: request.Limit},
 		promised: promisedRoom{},
+		sites:    newSiteCheck(&request),
 
 		readsTwice:  len(parts) > 1,
 		connections: map[any]io.Closer{},

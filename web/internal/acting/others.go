@@ -16,6 +16,8 @@ import (
 // selectionAt returns q in the form in which a plan applies it to the queue of one source.
 func selectionAt(ctx context.Context, v sources.View, q sources.Query) (s actionplan.Selection) {
 	filter := q.FilterWithRange()
+	s.From = q.From
+	s.To = q.To
 
 	// The conditions that the queue can judge rule most messages out, even if another condition is an obstacle.
 	var portable []string

@@ -3,6 +3,8 @@ package actionplan
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -13,6 +15,8 @@ import (
 type Selection struct {
 	// Filter has the conditions that can be judged at the queue.
 	Filter *query.Filter
+	// From and To are the page's time range, which Filter or Obstacle includes. A zero time is an open end.
+	From, To time.Time
 	// Obstacle names what a further condition reads, such as $received. Whether an unstored message matches is then unknown.
 	Obstacle string
 	// Leave, if set, returns why the page would not list a message, or "".
@@ -24,6 +28,23 @@ type Selection struct {
 	Include bool
 	// Unread are further sources of the page that the plan does not read.
 	Unread []UnreadSource
+}
+
+// Range says which times the range stands for, or returns "" if there is none.
+func (s *Selection) Range() string {
+	const layout = time.DateTime + " UTC"
+
+	var ends []string
+	if !s.From.IsZero() {
+		ends = append(ends, "begins at "+s.From.UTC().Format(layout))
+	}
+	if !s.To.IsZero() {
+		ends = append(ends, "ends at "+s.To.UTC().Format(layout))
+	}
+	if ends == nil {
+		return ""
+	}
+	return "The time range " + strings.Join(ends, " and ") + "."
 }
 
 // UnreadSource is a source that may have matches, although none was chosen in it.
