@@ -42,7 +42,7 @@ func TestNodePlanSpellsOutItsTimes(t *testing.T) {
 	for parameters, pattern := range map[string]string{
 		"q=" + url.QueryEscape(filter): ofFilter,
 		"from=6m":                      `The time range begins at (.*) UTC\.`,
-		"to=6m":                        `The time range ends at (.*) UTC\.`,
+		"to=6m&time=sent":              `The time range ends at (.*) UTC\.`,
 	} {
 		expectSixMinutesAgo(pattern, func() string {
 			job := w.step("/api/actions?"+parameters, "do=delete")
