@@ -3,6 +3,7 @@ package main
 import (
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,13 +43,18 @@ func TestNodePlanSpellsOutItsTimes(t *testing.T) {
 	for parameters, pattern := range map[string]string{
 		"q=" + url.QueryEscape(filter): ofFilter,
 		"from=6m":                      `The time range begins at (.*) UTC\.`,
-		"to=6m&time=sent":              `The time range ends at (.*) UTC\.`,
 	} {
 		expectSixMinutesAgo(pattern, func() string {
 			job := w.step("/api/actions?"+parameters, "do=delete")
 			w.step("/api/actions?id="+job.ID, "do=stop")
 			return strings.Join(job.Plan, "\n")
 		})
+	}
+
+	job := w.step("/api/actions?time=sent&from=2020-01-02T03:04:05Z&to=2099-01-01T00:00:00Z", "do=delete")
+	w.step("/api/actions?id="+job.ID, "do=stop")
+	if want := "The time range begins at 2020-01-02 03:04:05 UTC and ends at 2099-01-01 00:00:00 UTC."; !slices.Contains(job.Plan, want) {
+		t.Errorf("got %q, want %q", job.Plan, want)
 	}
 	end()
 	a.expectOnly(map[string]int{"dlq": 3})

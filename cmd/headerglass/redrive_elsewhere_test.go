@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,8 +55,8 @@ func (s sites) federate(kind, name, upstreamName string) {
 // shovel starts one that ends at this site. settings are names and values.
 func (s sites) shovel(name string, from *actingOn, settings ...string) {
 	definition := map[string]any{"src-uri": from.url, "dest-uri": s.url, "dest-add-forward-headers": true}
-	for i := 0; i < len(settings); i += 2 {
-		definition[settings[i]] = settings[i+1]
+	for pair := range slices.Chunk(settings, 2) {
+		definition[pair[0]] = pair[1]
 	}
 	s.node.Do(s.t, http.MethodPut, "parameters/shovel/"+s.vhost+"/"+name, map[string]any{"value": definition})
 

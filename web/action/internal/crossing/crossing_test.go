@@ -115,7 +115,7 @@ func TestOnlyWhatArrivedAsADeadLetterHasFailedElsewhere(t *testing.T) {
 
 func TestSiteHasNoCredentials(t *testing.T) {
 	t.Parallel()
-	for uri, want := range map[string]string{
+	for uri, want := range map[string]string{ // #nosec G101 -- made up
 		"amqp://far:5672/shop":             "amqp://far:5672/shop",
 		"amqp:///shop":                     "amqp:///shop",
 		"amqp://al:secret@far/%2F":         "amqp://far/%2F",
