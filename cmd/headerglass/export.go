@@ -121,7 +121,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	}
 	c.wrote(std, plural.Of(written, "message"))
 	cut.Warn(std.err, brokerBodyHint)
-	printHints(std.err, a.Hints(), written == 0)
+	printHints(std.err, a.Hints(covered), written == 0)
 	if endless {
 		return nil
 	}

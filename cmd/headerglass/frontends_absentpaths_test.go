@@ -49,7 +49,7 @@ func newPathWorld(t *testing.T, seed uint64) *pathWorld {
 	random.Shuffle(len(words), func(i, j int) { words[i], words[j] = words[j], words[i] })
 	texts := []string{"type", "app_id", "message_id", "correlation_id", "reply_to"}
 	random.Shuffle(len(texts), func(i, j int) { texts[i], texts[j] = texts[j], texts[i] })
-	times := []string{"$sent", "$timestamp", "$failure.time"}
+	times := []string{"$sent", "$timestamp"}
 
 	w := &pathWorld{t: t, cases: []pathCase{
 		{path: words[0], isHeader: true},
@@ -57,7 +57,7 @@ func newPathWorld(t *testing.T, seed uint64) *pathWorld {
 		{path: "$failure.type"},
 		{path: "$body." + words[1]},
 		{path: `"context".` + words[2]},
-		{path: times[seed%3], isTime: true},
+		{path: times[seed%2], isTime: true},
 
 		{path: "routing_key", meant: "$routing_key", isHeader: true},
 		{path: "priority", meant: "$priority", isHeader: true},
@@ -252,6 +252,22 @@ func TestEveryHeadingLeadsToItsPath(t *testing.T) {
 	for heading, path := range paths {
 		_, _, errs := runCLI(t, "", append(source, "--top", heading)...)
 		wantSaid(t, errs, "a header "+heading+", but there is "+path+".")
+	}
+}
+
+func TestAHintNamesItsSampleIfReadingStopsEarly(t *testing.T) {
+	t.Parallel()
+	onlyRead := regexp.MustCompile(`Only \d+ messages? w(as|ere) read, and none has`)
+
+	for _, args := range [][]string{
+		{"query", "--cols", "routing_key", "--limit", "1"},
+		{"query", "-q", "$sent < NOW()", "--count", "--window", "10"},
+		{"delete", "--dry-run", "--journal", t.TempDir(), "-q", "$type IS NULL", "--limit", "1"},
+	} {
+		_, out, errs := runCLI(t, "", append(args, "--amqp", ordersBroker(t, 100).URL(), "--queue", "orders")...)
+		if said := out + errs; !onlyRead.MatchString(said) || strings.Contains(said, "no message") {
+			t.Errorf("%q: want the number of messages that were read, got %s", args, said)
+		}
 	}
 }
 

@@ -260,7 +260,7 @@ func (c *queryCmd) ask(
 
 // report says on standard error what the answer lacks.
 func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answer, covered sources.Coverage) error {
-	hints := a.Hints()
+	hints := a.Hints(covered)
 	if c.Follow {
 		hints = a.NewHints()
 	}

@@ -113,7 +113,7 @@ func TestNodeTheRefusalsDeleteRemovesOnlyOverdueTasks(t *testing.T) {
 	a.expectOnly(nil)
 }
 
-func TestNodeDeletingAnOverdueTaskFreesAQuorumQueue(t *testing.T) {
+func TestNodeCompatDeletingAnOverdueTaskFreesAQuorumQueue(t *testing.T) {
 	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	if a.freeRequeue {

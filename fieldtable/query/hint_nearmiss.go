@@ -24,6 +24,8 @@ type Evidence struct {
 	// Messages counts them. If it is set, EveryName extends to properties and fields, and a note says how many of the
 	// messages could be checked.
 	Messages uint64
+	// Partial says that their source has more, which were not read.
+	Partial bool
 	// Unattended says that a script reads the answer, for which an absent property or field may be good news. EveryName
 	// then does not extend to them.
 	Unattended bool

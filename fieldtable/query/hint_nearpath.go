@@ -151,11 +151,10 @@ func (p *nearPaths) see(path steps) (more bool) {
 // meant returns the operand that resembles the written one most, or "".
 func (p *nearPaths) meant() string {
 	written := p.source.allSteps()
-	sameName := func(a, b string) bool { return fold(a) == fold(b) }
 	identical := func(a, b string) bool { return a == b }
-	similar := func(a, b string) bool { return sameName(a, b) || isTypo(a, b) }
+	similar := func(a, b string) bool { return isSameName(a, b) || isTypo(a, b) }
 
-	for _, same := range []func(a, b string) bool{identical, sameName, similar} {
+	for _, same := range []func(a, b string) bool{identical, isSameName, similar} {
 		for _, seen := range p.seen {
 			if path, ok := alignDotted(written, seen, same); ok {
 				return p.operandUnless(written, path)
@@ -166,7 +165,7 @@ func (p *nearPaths) meant() string {
 	// The written path may lack its first steps.
 	for _, seen := range p.seen {
 		for start := 1; start < len(seen); start++ {
-			if path, ok := alignDotted(written, seen[start:], sameName); ok && len(written.names()) > 0 {
+			if path, ok := alignDotted(written, seen[start:], isSameName); ok && len(written.names()) > 0 {
 				return p.operandUnless(written, slices.Concat(seen[:start], path))
 			}
 		}
@@ -178,7 +177,11 @@ func (p *nearPaths) operandUnless(written, path steps) string {
 	if slices.Equal(written, path) { // only an index is out of range
 		return ""
 	}
-	return string(path.append([]byte(p.root)))
+	meant, _, err := parseOperand(string(path.append([]byte(p.root))))
+	if err != nil {
+		return ""
+	}
+	return meant.operand()
 }
 
 func (st steps) names() steps {

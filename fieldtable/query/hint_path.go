@@ -19,8 +19,11 @@ type sampledPath struct {
 	inFilter bool
 	// required is set if every match of the filter has the path.
 	required bool
-	// againstTime is set for a time property that the filter compares with a time.
-	againstTime bool
+	// againstTime is set for a time property that the filter compares with a time, and expected if it also asks whether
+	// the path is there.
+	againstTime, expected bool
+	// failure is whether any message has failed. It is nil unless the path is $failure.time.
+	failure *occurrence
 	// counted is set if the answer consists of its values, and so is empty without it.
 	counted bool
 
@@ -45,6 +48,10 @@ func (s *ValueSample) addFilterPaths() {
 			p.inFilter = true
 			p.required = p.required || (at.required && (isCalculation || (n == node(c) && c.needsValue())))
 			p.againstTime = p.againstTime || (c.clock() != "" && (isCalculation || comparedLiterals(c.test) != nil))
+			switch c.test.(type) {
+			case nullCheck, existence:
+				p.expected = p.expected || n == node(c)
+			}
 		})
 	})
 }
@@ -71,6 +78,9 @@ func (s *ValueSample) pathOf(c *condition) *sampledPath {
 
 	p := &sampledPath{source: c, operand: operand, near: newNearPaths(c)}
 	p.filter = exists(operand)
+	if operand == "$failure.time" {
+		p.failure = &occurrence{filter: exists("$failure.convention")}
+	}
 	s.paths = append(s.paths, p)
 	return p
 }
@@ -136,6 +146,10 @@ func (s *ValueSample) SearchPaths(e Evidence, stored Names, search func(*Filter)
 			continue
 		}
 
+		if p.againstTime && p.failure != nil && !p.failure.held {
+			p.failure.held, _ = search(p.failure.probe())
+		}
+
 		hasSubstitute := p.searchSubstitutes(&e, search)
 		switch lacksHeader := e.lacksHeader(p.source); {
 		case lacksHeader && stored.Damaged == 0:
@@ -149,7 +163,7 @@ func (s *ValueSample) SearchPaths(e Evidence, stored Names, search func(*Filter)
 }
 
 // absence returns the subject of a sentence such as "No stored message has $type". It says "no message" only if each one
-// was checked, and is empty if none was.
+// was read and checked, and is empty if none was checked.
 func (s *ValueSample) absence(p *sampledPath, e *Evidence) (subject string) {
 	checked := p.lackingAdded
 	if s.searchesPaths {
@@ -157,6 +171,8 @@ func (s *ValueSample) absence(p *sampledPath, e *Evidence) (subject string) {
 	}
 
 	switch {
+	case checked >= e.Messages && e.Partial:
+		return "Only " + plural.Of(e.Messages, "message") + plural.Verb(e.Messages, " was", " were") + " read, and none"
 	case checked >= e.Messages:
 		return e.none()
 	case checked == 0:
@@ -184,9 +200,10 @@ func (e *Evidence) missingHeader(c *condition) string {
 }
 
 // isAlwaysNamed reports whether the absence of the path is noted even if there is nothing to offer instead. Finding no
-// $failure.type is good news for a cron job. But a filter on a time that nobody sets is never meant.
+// failure is good news for a cron job. But nobody means to filter on a time that is not recorded.
 func (p *sampledPath) isAlwaysNamed(e *Evidence) bool {
-	return e.Messages > 0 && (p.againstTime || (!e.Unattended && (e.EveryName || p.counted)))
+	missesTime := p.againstTime && !p.expected && (p.failure == nil || p.failure.held)
+	return e.Messages > 0 && (missesTime || (!e.Unattended && (e.EveryName || p.counted)))
 }
 
 // isSuspected reports whether there is more to say of a path than that it is absent.
@@ -276,7 +293,7 @@ func (s *ValueSample) meant(p *sampledPath, e *Evidence) string {
 	if p.source.prop != nil && p.source.body == nil {
 		for _, k := range e.Names {
 			header := string(appendStep(nil, k.Key))
-			if fold(k.Key) == fold(p.source.prop.name) && !slices.Contains(s.filter.keys, k.Key) && s.pathNamed(header) == nil {
+			if isSameName(k.Key, p.source.prop.name) && !slices.Contains(s.filter.keys, k.Key) && s.pathNamed(header) == nil {
 				return header
 			}
 		}
@@ -302,34 +319,39 @@ func (e *Evidence) dottedHeader(c *condition) string {
 	return ""
 }
 
-// candidates returns what a missing header outside the filter may stand for, which includes what a filter is offered.
+// candidates returns what a missing header outside the filter may stand for, the likeliest first. A filter is also offered
+// names that are less alike, but these are printed beside a right answer too.
 func (p *sampledPath) candidates(e *Evidence) (operands []string) {
-	if p.inFilter || !e.lacksHeader(p.source) || p.probe() == nil {
+	if p.inFilter || !e.lacksHeader(p.source) {
 		return nil
 	}
 
-	// The headings of query --failures are fields of $failure, and a property of the same name comes first.
 	name := p.source.path.name
-	if property := nearestProperty(name); property != "" && p.near == nil {
-		operands = append(operands, property)
-	}
-	if field, ok := propertyByName("failure." + name); ok && p.near == nil {
-		operands = append(operands, "$"+field.name)
-	}
-
 	own := *e
 	own.Written = p.operand
-	own.Matched = true // or a search for the name would be offered
-	for _, note := range p.compiled.nameNotes(own) {
-		for _, filter := range note.Readings {
-			root, _, _ := parse(filter)
-			if c, ok := root.(*condition); ok && !slices.Contains(operands, c.operand()) {
-				operands = append(operands, c.operand())
+	explained, _ := meantOperand(p.source, own)
+
+	starts := []string{explained}
+	if field, ok := propertyByName("failure." + name); ok { // as query --failures heads its columns
+		starts = append(starts, "$"+field.name)
+	}
+	for _, same := range []func(a, b string) bool{isSameName, isTypo} {
+		for _, k := range e.Names {
+			if same(name, k.Key) && len(starts) <= maxReadings {
+				starts = append(starts, string(appendQuoted(nil, k.Key)))
 			}
+		}
+	}
+
+	for _, start := range append(starts, e.nestedFields(name)...) {
+		if c, _, err := parseOperand(string(p.source.path.steps.append([]byte(start)))); start != "" && err == nil {
+			operands = append(operands, c.operand())
 		}
 	}
 	return operands
 }
+
+func isSameName(a, b string) bool { return fold(a) == fold(b) }
 
 // searchSubstitutes reports whether a message has one of the candidates.
 func (p *sampledPath) searchSubstitutes(e *Evidence, search func(*Filter) (bool, uint64)) (found bool) {

@@ -282,8 +282,13 @@ func (s *selector) hints(read source.Status) []string {
 		return []string{"Nothing matches: " + s.q.NoMatchHint + "."}
 	}
 
+	isPartial := s.q.partialRead(read) != ""
+	if isPartial {
+		s.hinter.StopShort()
+	}
+
 	hints := s.hinter.PlanHints(matched).Lines()
-	if s.batch.full() && s.q.partialRead(read) != "" { // the first few messages often all match a right filter
+	if s.batch.full() && isPartial { // the first few messages often all match a right filter
 		return hints
 	}
 	if s.q.Filter != nil && !s.q.Filter.MatchesAll() && s.plan.Read > 0 && matches+s.pastLimit == s.plan.Read {

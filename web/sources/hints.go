@@ -173,6 +173,9 @@ func (h *Hinter) AddMessage(m archive.Message) {
 	h.probeTimes(func(probe *query.Filter) bool { return probe.Match(m, dialect, &h.scratch) == query.Yes })
 }
 
+// StopShort says that the source has more messages than were added.
+func (h *Hinter) StopShort() { h.evidence.Partial = true }
+
 func (h *Hinter) probeTimes(matches func(*query.Filter) bool) {
 	h.evidence.TimesAsText = h.evidence.TimesAsText || slices.ContainsFunc(h.probes, matches)
 }

@@ -102,6 +102,33 @@ func TestAHintCountsTheMessagesThatItCouldCheck(t *testing.T) {
 	shopOf(t, times(3, posted{body: "<colour>red</colour>"})...).expectHint(t, "$body.colour = red", "")
 }
 
+func TestAScriptIsToldOnlyOfAMistake(t *testing.T) {
+	healthy := shopOf(t, times(3, posted{body: "{}", headers: []string{"region", "eu", "stamps", "a", "tenant", "acme"}})...)
+	untimed := shopOf(t, times(3, posted{body: "{}", headers: []string{"rbs2-error-details", "System.Exception: no"}})...)
+
+	for _, c := range []struct {
+		in   *shop
+		text QueryText
+		want string
+	}{
+		{healthy, QueryText{Filter: "$failure.time > NOW() - 5m"}, ""},
+		{untimed, QueryText{Filter: "$failure.time > NOW() - 5m"}, "No stored message has $failure.time."},
+		{healthy, QueryText{Filter: "EXISTS($sent) AND $sent < NOW() - 1h"}, ""},
+		{healthy, QueryText{Columns: []string{"reason", "status"}}, ""},
+		{healthy, QueryText{Columns: []string{"tennant"}}, "No stored message has a header tennant, but there is tenant."},
+		{healthy, QueryText{Sort: []string{"Tenant"}}, "No stored message has a header Tenant, but there is tenant."},
+	} {
+		q, err := c.text.Compile()
+		if err != nil {
+			t.Fatal(err)
+		}
+		q.Unattended = true
+		if got := c.in.view.Hints(t.Context(), q, Outcome{Matched: c.text.Filter == "", Decided: true}).String(); got != c.want {
+			t.Errorf("%+v: got %q, want %q", c.text, got, c.want)
+		}
+	}
+}
+
 func TestAPlanNamesEveryAbsentPath(t *testing.T) {
 	s := shopOf(t, times(3, posted{body: `{"n":1}`})...)
 	var paths, conditions []string

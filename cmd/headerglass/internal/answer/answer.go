@@ -80,6 +80,9 @@ func (a *Answer) Add(ctx context.Context, v sources.View) error {
 		a.hinter = sources.NewHinter(a.Query)
 	}
 	a.hinter.AddView(ctx, v, sources.Outcome{Matched: !a.Empty(), Decided: a.Undecided == undecided})
+	if err != nil && a.batched {
+		a.hinter.StopShort()
+	}
 	return err
 }
 
@@ -102,8 +105,13 @@ func (a *Answer) Needs() int {
 	return a.Rows - a.listed
 }
 
-// Hints returns what the filter may have meant, a line for each hint.
-func (a *Answer) Hints() []string { return a.currentHints().Lines() }
+// Hints returns what the filter may have meant, a line for each hint. covered is how much of the source was read.
+func (a *Answer) Hints(covered sources.Coverage) []string {
+	if a.hinter != nil && covered.Why != "" {
+		a.hinter.StopShort()
+	}
+	return a.currentHints().Lines()
+}
 
 func (a *Answer) currentHints() sources.Hints {
 	if a.hinter != nil {
