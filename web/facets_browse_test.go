@@ -92,6 +92,9 @@ func TestManyValues(t *testing.T) {
 	if got := len(f.sidebar(sidebarLink(search...))); got != 11 {
 		t.Errorf("got %d hits, want 11", got)
 	}
+	if got := attribute(f.sidebarOf(sidebarLink(search...)), "contain", "placeholder"); got != "Find among all values" {
+		t.Errorf("beside hits, got the placeholder %q, want no count", got)
+	}
 
 	link := "/?facet=tenant"
 	for _, want := range []string{"110 more", "70 more", "20 more", ""} {

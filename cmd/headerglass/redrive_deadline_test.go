@@ -116,9 +116,6 @@ func TestNodeTheRefusalsDeleteRemovesOnlyOverdueTasks(t *testing.T) {
 func TestNodeCompatDeletingAnOverdueTaskFreesAQuorumQueue(t *testing.T) {
 	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
-	if a.freeRequeue {
-		t.Skip("reading costs no delivery")
-	}
 
 	const limit = 10
 	task := func(expires string) func(*amqp.Publishing) {
@@ -133,6 +130,13 @@ func TestNodeCompatDeletingAnOverdueTaskFreesAQuorumQueue(t *testing.T) {
 
 	a.put("", "dlq", 1, 2, task(distantDeadline))
 	a.untilWaiting(t, "dlq", 2)
+	if a.freeRequeue { // the task has lost no delivery, so it holds up no other
+		a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "1 message redriven.")
+		a.act(exitOK, "delete", "--queue|dlq|-q|instant(expires) < NOW()", "1 message deleted.")
+		a.expectOnly(map[string]int{"q": 1})
+		return
+	}
+
 	a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "--accept low-limit")
 	a.untilWaiting(t, "dlq", 2)
 	a.act(exitOK, "delete", "--queue|dlq|-q|instant(expires) < NOW()|--accept|low-limit", "1 message deleted.")

@@ -170,7 +170,7 @@ func facetPanel(name string, f *Facet, h Histogram, k KeyList, to nameLinks) tem
 					return templ_7745c5c3_Err
 				}
 			} else if options.Many {
-				templ_7745c5c3_Err = searchForm(search, f.searchPlaceholder(options), to.Links).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = searchForm(search, f.searchPlaceholder(options, search), to.Links).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -47,12 +47,15 @@ func formOf(link string) getForm {
 // mayLack reports whether the operand may have values that were not counted separately.
 func (f *Facet) mayLack() bool { return f.Bounded || !f.Complete }
 
-func (f *Facet) searchPlaceholder(options query.Options) string {
+func (f *Facet) searchPlaceholder(options query.Options, search address.ValueSearch) string {
 	noun := "value"
 	if f.Tags['F'] > 0 || len(options.Fields) > 0 {
 		noun = "field"
 	}
 
+	if search.Text != "" { // only the hits were counted
+		return "Find among all " + noun + "s"
+	}
 	if f.mayLack() {
 		return "Find among at least " + kit.Num(options.Distinct)
 	}
