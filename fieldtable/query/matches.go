@@ -43,8 +43,10 @@ func (r *regularExpression) holds(s *Scratch, d *datum) truths {
 }
 
 func (r *regularExpression) positive(s *Scratch, d *datum) truths {
-	if text, ok := d.asText(); ok {
-		return s.findPattern(r.foundIn, text, r.inBodyField)
+	if text, ok := d.asText(); ok && !r.inBodyField { // the common case, without an indirect call
+		return truthOf(r.foundIn(text))
+	} else if ok {
+		return s.findPattern(r.foundIn, text, true)
 	}
 	if d.class == classVoid {
 		return isUnknown
