@@ -37,10 +37,6 @@ func ordinaryFaults() ordinaryQueue {
 	return ordinaryQueue{"submit-order_error", 80, (*ordinaryData).massTransitFault}
 }
 
-func ordinaryQueues() []ordinaryQueue {
-	return []ordinaryQueue{ordinaryOrders(), ordinaryDeadLetters(), ordinaryTasks(), ordinaryFaults()}
-}
-
 // ordinarySpan is the time over which the messages of a queue arrive.
 const ordinarySpan = 40 * time.Minute
 

@@ -238,10 +238,14 @@ func without(paths, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return slices.Contains(others, path) })
 }
 
+// shownColumns measures the body together with the marks behind it. A label such as "damaged" takes its room from
+// the body's end, which moves no text, and depends on the rows that a page happens to have.
 func (p *newcomer) shownColumns() []shownColumn {
 	p.t.Helper()
-	return eval[[]shownColumn](p.t, p.ctx, `[...document.querySelectorAll(".rows th.col")].filter((head) => head.offsetWidth)
-		.map((head) => ({ Path: head.dataset.column, Left: head.offsetLeft, Width: head.offsetWidth }))`)
+	return eval[[]shownColumn](p.t, p.ctx, `[...document.querySelectorAll(".rows th.col")].filter((head) => head.offsetWidth).map((head) => {
+		const marks = head.matches(".text") ? document.querySelector(".rows th.marks").offsetWidth : 0;
+		return { Path: head.dataset.column, Left: head.offsetLeft, Width: head.offsetWidth + marks };
+	})`)
 }
 
 func (p *newcomer) hasColumns(want []shownColumn) {
