@@ -103,7 +103,7 @@ func (c *condition) needsValue() bool {
 	return without&isYes == 0
 }
 
-// isHeader reports whether the operand begins with the name of a header, which is no alias of a property.
+// isHeader reports whether the operand begins with the name of a header, which is not an alias of a property.
 func (c *condition) isHeader() bool { return c.prop == nil && (c.also == nil || c.also.prop == nil) }
 
 // lacksHeader reports whether the names of all messages are known, and the operand's header is not among them.
@@ -320,7 +320,7 @@ func (e *Evidence) dottedHeader(c *condition) string {
 }
 
 // candidates returns what a missing header outside the filter may stand for, the likeliest first. A filter is also offered
-// names that are less alike, but these are printed beside a right answer too.
+// names that are less alike, but these are printed even if the result is correct.
 func (p *sampledPath) candidates(e *Evidence) (operands []string) {
 	if p.inFilter || !e.lacksHeader(p.source) {
 		return nil

@@ -82,8 +82,8 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 
 // coverageAtEnd tells apart the two reasons why a reading beside a consumer is incomplete. If the pass got all that
 // the queue would deliver, the consumer has the rest, and a larger window would not help. A busy consumer takes some
-// of the counted messages first, so such a pass can end in silence. Nor would a window help a pass that has given way
-// to a new consumer, such as a second query.
+// of the counted messages first, so such a pass can end in silence. Nor would a window help a pass that stopped
+// because another consumer subscribed, such as a second query.
 func coverageAtEnd(s source.Status) sources.Coverage {
 	covered := sources.CoverageOfReading(s)
 	readAllReady := s.Pass.End == source.PassWhole || s.Pass.End == source.PassSilence || (s.Pass.End == source.PassWindow && s.Ready == 0)

@@ -109,7 +109,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 // withHintParameters adds what the explorer needs only for its hints. The columns are read here, and may be more than the
 // explorer accepts, so those that do not fit are left out.
 func withHintParameters(parameters url.Values, q *sources.Query) url.Values {
-	const mostColumns = 16
+	const mostColumns = 16 // released explorers refuse more, so this cannot follow their limit upward
 
 	with := url.Values{}
 	maps.Copy(with, parameters)

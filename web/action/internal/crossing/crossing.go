@@ -137,8 +137,9 @@ func (j *Judge) verdict(c *Crossing, m archive.Message) query.Verdict {
 
 // HasLinkHeader reports whether federation or a shovel has left its header on m.
 func HasLinkHeader(m archive.Message) bool {
-	_, isFederated := headersOf(m).Get(federationHeader)
-	_, isShovelled := headersOf(m).Get(shovelHeader)
+	headers := headersOf(m)
+	_, isFederated := headers.Get(federationHeader)
+	_, isShovelled := headers.Get(shovelHeader)
 	return isFederated || isShovelled
 }
 

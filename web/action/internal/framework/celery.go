@@ -31,8 +31,9 @@ func celeryResets(m Message) []headeredit.Edit {
 
 func celeryDelayed(m Message) bool { return query.IsCeleryTask(m.Headers) && m.count("retries") > 0 }
 
-// celeryDeadline reads the header expires as celery/worker/request.py does. A null is no deadline. The worker rejects a
-// task with a value that it cannot parse, but it parses more forms than parseCeleryTime, such as week dates.
+// celeryDeadline reads the header expires as celery/worker/request.py does, where null means that there is no
+// deadline. The worker rejects a task whose value it cannot parse, but it parses more forms than parseCeleryTime, such
+// as week dates.
 func celeryDeadline(m Message) *Deadline {
 	if _, isTask := celeryID(m); !isTask {
 		return nil
