@@ -179,3 +179,26 @@ func TestRelease_IndexGetsBodiesWithAnApplicationsCompressionHeader(t *testing.T
 	rebuildIndex(t, dir)
 	expectCounts("new")
 }
+
+// Version 10 of the index took a compressed body for its content, unless the header compression had a media type.
+func TestRelease_IndexLeavesBodiesInANamedCompressionUndecided(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(storedBy(t, "20fe613-compressed"), "indexed-compressed")
+	expectCounts := func(index string) {
+		for filter, want := range map[string]int{
+			"$body CONTAINS initech":     2, // a text and Protocol Buffers, which have such a header too
+			"search(initech)":            2,
+			"NOT $body CONTAINS initech": 194,
+		} {
+			code, got, said := runCLI(t, "", "query", dir, "--q", filter, "--count")
+			if code != exitOK || got != fmt.Sprintln(want) {
+				t.Errorf("%s index: %s matches %s with exit code %d, want %d: %s", index, filter, got, code, want, said)
+			}
+			wantSaid(t, said, ": 4 other messages may match too")
+		}
+	}
+
+	expectCounts("old")
+	rebuildIndex(t, dir)
+	expectCounts("new")
+}

@@ -1,8 +1,6 @@
 package query
 
 import (
-	"unicode/utf8"
-
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/printable"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
@@ -59,20 +57,28 @@ func OuterBodyLayer(contentEncoding string, raw []byte) string {
 	return body.Outer(raw, contentEncoding)
 }
 
-// Two frameworks describe a body's encoding in a header, and leave the properties as they are for its content.
+// Some frameworks describe a body's encoding in a header, and leave the properties as they are for its content.
 
-// isStillCompressed reports whether Celery's header names a compression that was not undone, such as bzip2.
-// The header is harmless on text: a consumer has decompressed the body and kept it.
+// isStillCompressed reports whether a header or the content type declares a compression that was not undone.
 func (s *Scratch) isStillCompressed() bool {
-	const probedBytes = 256 // compressed data is not UTF-8 for that long, so most bodies need no header
-
-	stored := s.message.Body()
-	if s.body.decoder.HasUnpacked() || utf8.Valid(stored[:min(len(stored), probedBytes)]) {
+	decoder := &s.body.decoder
+	if !decoder.MayBeCompressed() {
 		return false
 	}
+	if decoder.IsCompressedByType() {
+		return true
+	}
 
-	name := s.textHeader("compression")
-	return len(name) > 0 && body.NamesCompression(string(name)) && !utf8.Valid(stored)
+	encoded, ok := s.message.HeaderTable()
+	if !ok {
+		return false
+	}
+	for field, err := range fieldtable.View(encoded, orLenient(s.dialect)).All() {
+		if err == nil && body.IsCompressionHeader(field.Name) && decoder.IsCompressedByHeader(field.Name, headerText(field.Value)) {
+			return true
+		}
+	}
+	return false
 }
 
 // isBatch reports whether Spring AMQP has joined several bodies into this one.
@@ -88,6 +94,10 @@ func (s *Scratch) textHeader(name string) []byte {
 	if err != nil {
 		return nil
 	}
+	return headerText(value)
+}
+
+func headerText(value fieldtable.Value) []byte {
 	if text, ok := printable.Bytes(value); ok {
 		return text
 	}

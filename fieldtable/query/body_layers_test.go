@@ -260,6 +260,81 @@ func TestAnApplicationsOwnCompressionHeaderHidesNoBody(t *testing.T) {
 	}
 }
 
+// {"order":"ORD-4711"} as Python's standard library compresses it.
+const (
+	orderInBzip2 = "BZh91AY&SY\x14s\xac\xd4\x00\x00\t\x1f\x80\x10\x02$\x90\x04\x00\x90\x00\x06\x00\x90\n \x001L\x00\x01LL" +
+		"\x9e\xa7\xa9\x84\xc58A\xd0\n\x13\xf6\x9a\xb6\xc1w$S\x85\t\x01G:\xcd@"
+	orderInXZ = "\xfd7zXZ\x00\x00\x04\xe6\xd6\xb4F\x02\x00!\x01\x16\x00\x00\x00t/\xe5\xa3\x01\x00\x13{\"order\":\"ORD-4711\"}" +
+		"\x00\x13\xd9F0\x99\xfe\xc4\x1d\x00\x01,\x14\xf8\nm\x03\x1f\xb6\xf3}\x01\x00\x00\x00\x00\x04YZ"
+	orderInLZMA = "]\x00\x00\x80\x00\xff\xff\xff\xff\xff\xff\xff\xff\x00=\x88\x89\xe7c\x9b\xbf\xb9,]\xc7d\xd4\xd5\xbe\x8d\xc1\x15" +
+		"\x0e*\x1c\x8b8\x88\xff\xff\xf8\xd2\xc0\x00"
+	orderInTunedLZMA = "\x00\x00\x00\x80\x00\xff\xff\xff\xff\xff\xff\xff\xff\x00=\x88\xcd\xccX4R;D\t@!x\x87\xb3\xda8\xf1v\x90*Eu" +
+		"\x7f\xff\xfd\xc4\xd0\x00"
+	orderInDeflate = "\xabV\xca/JI-R\xb2R\xf2\x0fr\xd15174T\xaa\x05\x00"
+)
+
+var undecidedOrder = map[string]Verdict{
+	"NOT $body CONTAINS 'ORD-4711'": Damaged, "NOT search('ORD-4711')": Damaged, "$body.order IS NULL": Damaged,
+}
+
+func TestADeclaredCompressionLeavesTheBodyUndecided(t *testing.T) {
+	const shortSnappy = "\x10\x0cORD-\x01\x04\x1c4711ORD-" // valid UTF-8
+
+	for _, tt := range []struct{ name, body string }{
+		{"bzip2", orderInBzip2},
+		{"xz", orderInXZ},
+		{"LZMA", orderInLZMA},
+		{"lzma", orderInTunedLZMA},
+		{"deflate", orderInDeflate},
+		{"zlib", orderInDeflate},
+		{"true", orderInDeflate},
+		{"zip", "PK\x03\x04\x14\x00\x00\x00\x08\x00\xab"},
+		{"br", "\x1b\x52\x00\xf8\x8d"},
+		{"Lz4Block", "\xf0\x05\x9d\xe0\x13\xa7"},
+		{"COMPRESSION_SNAPPY", shortSnappy},
+	} {
+		for _, header := range []string{"compression", "X-Compression", "compressed", "Content-Encoding", "rbs2-content-encoding", "contentEncoding"} {
+			t.Run(header+"="+tt.name, func(t *testing.T) {
+				expectVerdicts(t, jsonWithHeader(tt.body, header, tt.name), undecidedOrder)
+			})
+		}
+	}
+
+	for _, body := range []string{orderInBzip2, orderInLZMA, orderInDeflate} {
+		expectVerdicts(t, jsonWithHeader(inBase64(body), "compression", "true"), undecidedOrder)
+	}
+
+	for contentType, body := range map[string]string{
+		"application/x-lzma": orderInLZMA, "application/json+deflate": orderInDeflate, "application/x-brotli": "\x1b\x52\x00\xf8\x8d",
+	} {
+		expectVerdicts(t, bodyMessage(body, 0, wire.Property{Name: "content_type", Raw: []byte(contentType)}), undecidedOrder)
+	}
+}
+
+func TestASignatureOfACompressionLeavesTheBodyUndecided(t *testing.T) {
+	for _, body := range []string{orderInBzip2, orderInXZ, "\x04\x22\x4d\x18\x60\x40\x82", "\xff\x06\x00\x00sNaPpY\x00"} {
+		expectVerdicts(t, bodyMessage(body, 0), undecidedOrder)
+		expectVerdicts(t, bodyMessage(packed(body, gzip.NewWriter), 0), undecidedOrder)
+	}
+	expectVerdicts(t, bodyMessage("BZh9 is a word", 0), map[string]Verdict{"NOT $body CONTAINS other": Yes})
+}
+
+func TestAReadableBodyIsSearchedDespiteADeclaredCompression(t *testing.T) {
+	const text = `{"order":"ORD-4711"}`
+	searched := map[string]Verdict{"$body CONTAINS 'ORD-4711'": Yes, "NOT $body CONTAINS other": Yes}
+
+	for _, name := range []string{"bzip2", "xz", "lzma", "deflate", "zip", "br", "snappy", "lz4"} {
+		for _, body := range []string{text, inBase64(text + " "), strings.Repeat("€", 100) + text, packed("\x96\x01"+text, gzip.NewWriter)} {
+			expectVerdicts(t, jsonWithHeader(body, "compression", name), searched)
+		}
+	}
+	for _, name := range []string{"bzip2", "xz", "lzma", "deflate", "zip"} {
+		for _, binary := range []string{"\x08\x96\x01\x12\x08ORD-4711", "\x0a\x08ORD-4711\x10\x96\x01", "\x81\xa2id\xa8ORD-4711"} {
+			expectVerdicts(t, jsonWithHeader(binary, "compression", name), searched)
+		}
+	}
+}
+
 func TestABatchIsMalformedOnlyIfOneOfItsBodiesIs(t *testing.T) {
 	const batch = "\x00\x00\x00\x03[1]\x00\x00\x00\x02{}"
 

@@ -73,16 +73,6 @@ func (c *codings) add(name string) {
 	}
 }
 
-// NamesCompression reports whether the value of the header compression is a media type as Celery writes it, such as
-// application/x-bz2. Other applications use that name for their own ends: "gzip" may be about a file that a job makes.
-func NamesCompression(name string) bool {
-	var c codings
-	if strings.HasPrefix(name, "application/") {
-		c.add(name)
-	}
-	return c.compressions+c.unknown > 0
-}
-
 func isTextType(name string) bool {
 	return strings.HasPrefix(name, "text/") || strings.HasSuffix(name, "+json") || strings.HasSuffix(name, "+xml")
 }

@@ -19,8 +19,11 @@ type Decoder struct {
 	declared  declaration
 	texts     [MaxLayers + 1]Text
 	unescaped []byte
-	unpacked  bool
 	tokenizer
+
+	// undecompressed is the last body without its base64, or nil if a compression was removed from it.
+	undecompressed []byte
+	inflated       bytes.Buffer // what was unpacked only to recognize raw deflate
 }
 
 // tokenizer reads one JSON text.
@@ -52,26 +55,25 @@ func (d *Decoder) Decompress(b Stored) Text {
 
 // Texts returns the texts of a body, valid until d is given another. The last is the content of all layers, as
 // UTF-8. Before it comes each text that was decoded as base64, which may be an id or a token that only looks like
-// it. opaque is set if the message declares an encoding that was not undone, so that the texts say nothing about
-// its content.
+// it. opaque is set if the message declares an encoding that was not undone, or begins with the signature of one, so that
+// the texts say nothing about its content.
 func (d *Decoder) Texts(b Stored) (texts []Text, opaque bool) { return d.decode(b, true) }
-
-// HasUnpacked reports whether the last body had a layer that d could remove.
-func (d *Decoder) HasUnpacked() bool { return d.unpacked }
 
 func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque bool) {
 	if c := &d.declared; c.contentEncoding != string(b.ContentEncoding) || c.contentType != string(b.ContentType) {
 		name, mediaType := string(b.ContentEncoding), string(b.ContentType)
-		*c = declaration{name, mediaType, declaredCharset(name, mediaType), declaredCodings(name, mediaType)}
+		*c = declaration{name, mediaType, declaredCharset(name, mediaType), declaredCodings(name, mediaType), isCompressedType(mediaType)}
 	}
 	texts = d.texts[:0]
 	text, left := b.Text, d.declared.codings
 	undone := text // what the last layer held that accounts for a declared name
 	layers := d.unwrapper.unwrap(b.Bytes, left, throughBase64)
-	d.unpacked = len(layers) > 0
+	decompressed := false
 	for _, layer := range layers {
 		if layer.Format == formatBase64 {
 			texts = append(texts, text)
+		} else {
+			decompressed = true
 		}
 		text = Text{layer.Inside, text.Whole && !layer.More && layer.Err == nil}
 		if layer.Format != formatBase64 || left.base64 {
@@ -87,6 +89,13 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 	if len(undone.Bytes) > 0 {
 		opaque = left.unknown > 0 || left.base64 || (left.compressions > 0 && undone.Whole && !utf8.Valid(undone.Bytes))
 	}
+	opaque = opaque || hasUnsupportedSignature(text.Bytes)
+
+	d.undecompressed = text.Bytes
+	if decompressed {
+		d.undecompressed = nil
+	}
+
 	if from := d.encodingOf(text.Bytes); from != nil {
 		converted, err := from.NewDecoder().Bytes(text.Bytes)
 		text = Text{converted, text.Whole && err == nil}
@@ -100,6 +109,7 @@ type declaration struct {
 	contentEncoding, contentType string
 	charset                      encoding.Encoding
 	codings                      codings
+	compressedType               bool
 }
 
 // encodingOf returns the character encoding of text, or nil for UTF-8 and for none that is known.
