@@ -65,7 +65,9 @@ func (s *Server) secure(next http.Handler) http.Handler {
 		h := w.Header()
 		h.Set("Content-Security-Policy", policy)
 		h.Set("X-Content-Type-Options", "nosniff")
-		h.Set("Referrer-Policy", "no-referrer")
+		// Under no-referrer, a form's Origin is null. Over plain HTTP, a browser sends no Sec-Fetch-Site either, so
+		// nothing would tell our own forms from those of other sites.
+		h.Set("Referrer-Policy", "same-origin")
 		h.Set("Cross-Origin-Opener-Policy", "same-origin")
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
 		noStore(h) // static assets, which hold no data, say otherwise

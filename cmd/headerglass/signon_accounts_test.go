@@ -95,6 +95,9 @@ func TestSignOnOffersAWayBackIn(t *testing.T) {
 	prompt := ""
 	b.CheckRedirect = func(r *http.Request, _ []*http.Request) error {
 		prompt += r.URL.Query().Get("prompt")
+		if policy := r.Response.Header.Get("Referrer-Policy"); r.URL.Query().Has("prompt") && policy != "same-origin" {
+			t.Errorf("the redirect to the provider has the referrer policy %q, want same-origin", policy)
+		}
 		return nil
 	}
 	p.next("olga")

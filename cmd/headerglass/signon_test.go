@@ -221,6 +221,12 @@ func TestSignOnLetsInOnlyWhoIsNamed(t *testing.T) {
 	p.forge.Store(nil)
 	stranger.want(401, "not started in this browser", get, site+"/oidc/callback?state=x&code=y")
 	stranger.want(401, "login is required", get, site+"/api/status", "Accept", "*/*")
+	for referer, challenged := range map[string]bool{"": true, site + "/": false} { // a script's request over plain HTTP has only that
+		header := stranger.want(401, "login is required", get, site+"/summary", "Accept", "*/*", "Referer", referer).Header
+		if got := header.Get("WWW-Authenticate"); (got != "") != challenged {
+			t.Errorf("with the Referer %q, got the challenge %q, want one: %v", referer, got, challenged)
+		}
+	}
 	stranger.want(200, "stored", get, site+"/api/status", "Authorization", "Bearer "+token)
 
 	b := newBrowsing(t)

@@ -83,6 +83,11 @@ func (g *Gate) Admit(w http.ResponseWriter, r *http.Request, route Route) (ok bo
 
 func wantsPage(r *http.Request) bool { return strings.Contains(r.Header.Get("Accept"), "text/html") }
 
+// isFromBrowser also looks at Referer, which is all that marks a script's GET over plain HTTP.
+func isFromBrowser(r *http.Request) bool {
+	return r.Header.Get("Sec-Fetch-Site") != "" || r.Header.Get("Origin") != "" || r.Referer() != ""
+}
+
 func (g *Gate) who(r *http.Request, route Route) (access.Login, error) {
 	if route.Feed {
 		if id, ok := g.Guard.Pass(r, g.Base+route.Path); ok {
@@ -107,7 +112,7 @@ func (g *Gate) refuse(w http.ResponseWriter, r *http.Request, route Route, err e
 		back := *r.URL
 		back.Path, back.RawPath = route.Path, ""
 		return g.Guard.SignOn(w, r, g.Base, back.RequestURI())
-	case r.Header.Get("Sec-Fetch-Site") == "" && r.Header.Get("Origin") == "": // a browser would ask for a password
+	case !isFromBrowser(r): // a browser would ask for a password
 		g.Guard.Challenge(w.Header())
 	}
 	return err
