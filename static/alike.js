@@ -1,6 +1,7 @@
 // @ts-check
 // The first rows decide the columns and what is left out of them. Rows that arrive later may differ in just that.
 import { $, $$ } from "./dom.js";
+import { eachList } from "./listevents.js";
 
 const lettersPerStep = 4;
 const bodySteps = 10;
@@ -104,4 +105,9 @@ function hideShared() {
 }
 
 new MutationObserver(hideShared).observe(rows, { childList: true });
-hideShared();
+eachList(() => {
+  checked = measured = newest();
+  pause = firstPause;
+  nextCheck = 0;
+  hideShared();
+});

@@ -2,9 +2,11 @@
 import { markDraft } from "./box.js";
 import { $, $$, on, remember, remembered, root, tell } from "./dom.js";
 import * as inspector from "./inspect.js";
+import { eachList } from "./listevents.js";
 import * as live from "./live.js";
 import * as list from "./rows.js";
 import { summarise } from "./summary.js";
+import "./ticks.js";
 
 const densities = ["compact", "normal", "comfortable"];
 
@@ -36,11 +38,11 @@ function panel(name) {
   return Boolean(link);
 }
 
-// A verb leads to a new page; there the focus is where it was, or in the list.
+// A verb leads to another list or page; there the focus is where it was, or in the list.
 const spot = "headerglass-focus";
 function leave(done) {
   const focused = document.activeElement;
-  const isKept = done && focused !== document.body && !focused.closest("#names"); // facets.js does it for the sidebar
+  const isKept = done && focused !== document.body && !focused.closest("#names"); // the sidebar keeps its elements
   if (isKept) sessionStorage.setItem(spot, JSON.stringify(focused.closest("[data-path]")?.dataset.path ?? null));
   return done;
 }
@@ -171,7 +173,7 @@ document.addEventListener("paste", (event) => {
   filter.focus();
 });
 
-// The next page remembers its columns for this queue; see prefs.js.
+// The next list remembers its columns for this queue; see prefs.js.
 on("click", "#reset-columns, .rows thead a:not(.by), #keys a, #inspector a", (event, link) => {
   const columns = (url) => new URL(url).searchParams.getAll("cols").join();
   const chooses = link.matches("#reset-columns, thead a") || (link.search.includes("cols=") && columns(link) !== columns(location));
@@ -186,7 +188,7 @@ summarise();
 const filter = $("#q[data-complete]");
 if (filter) {
   const combobox = { role: "combobox", ariaAutoComplete: "list", ariaExpanded: "false" };
-  Object.assign(filter, combobox).setAttribute("aria-controls", "q-names");
+  eachList(() => Object.assign(filter, combobox).setAttribute("aria-controls", "q-names"));
   filter.addEventListener("focus", () => import("./complete.js").then((complete) => complete.begin()), { once: true });
 }
 if ($("#views[data-watches], #own")) import("./views.js");
@@ -194,11 +196,11 @@ live.start();
 if ($("#rows")) {
   import("./columns.js");
   import("./exports.js");
-  import("./facets.js");
   import("./newtab.js");
 }
 if ($("#inspector")) import("./pagekeys.js");
 if (root.dataset.heartbeat) import("./heartbeat.js");
-if ($("#search")) import("./onward.js");
+eachList(() => $("#search") && import("./onward.js"));
+eachList(() => $("#q[data-long]") && import("./longfilter.js"));
 if (sessionStorage.getItem("headerglass-marks")?.length > 2) choice(); // more than []
-resume();
+eachList(resume);

@@ -1,6 +1,7 @@
 // @ts-check
 // A search box shows the filter that is applied, unless it is marked as holding a draft.
 import { $, $$, on } from "./dom.js";
+import { showList } from "./update.js";
 
 const boxes = ".q input[type=search]";
 
@@ -23,7 +24,7 @@ function clear(box) {
   for (const name of box.name === "q" ? ofFilter : [box.name]) url.searchParams.delete(name);
   if (!url.search && url.pathname.endsWith("/")) url.search = "view=list"; // the bare URL may lead to Failures
   url.hash = "";
-  location.assign(url);
+  showList(url, box.form ?? undefined);
 }
 
 on("input", boxes, (_, box) => markDraft(box));
@@ -53,4 +54,5 @@ on("focusout", boxes, (event, box) => {
   if (!box.value && document.hasFocus() && !event.relatedTarget?.closest(".q, .range") && !box.form.matches(":hover")) revert(box);
 });
 
+addEventListener("list", () => $$(boxes).forEach(markDraft));
 addEventListener("pageshow", (event) => event.persisted && $$(boxes).forEach(revert));

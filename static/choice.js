@@ -3,6 +3,7 @@
 // and leaves the marks for a comparison.
 import { $, $$, announce, num, on, root, seqIn, tell } from "./dom.js";
 import { narrowExports } from "./exports.js";
+import { eachList } from "./listevents.js";
 import { keep, mark, marked, markOf, most, unstamped } from "./marks.js";
 import { current, open, step } from "./rows.js";
 
@@ -23,7 +24,6 @@ const maxChosen = 1000; // the server limits the size of a form
 /** @type {HTMLFormElement | null} */
 const form = $("#choice");
 const list = $("#rows");
-const url = location.href;
 const run = $("#live")?.dataset.run;
 
 /** The key of the row from which Shift chooses a range. */
@@ -72,6 +72,7 @@ function unmark(keys) {
 function enterList() {
   const before = stored();
   const scope = form?.dataset.scope;
+  const url = location.href;
   const same = scope && (before.scope === scope || (before.url === url && before.run === run));
   if (!same && marked().length > most) unmark(Object.keys(before.rows));
   store(same ? { ...before, scope } : { scope, url, run, rows: {} });
@@ -274,7 +275,7 @@ function startList(bar) {
   });
 
   if (early.length) choose(early, true);
-  draw();
+  eachList(draw);
 }
 
 /** Only the page after a confirmation knows whether the server has refused it, as it does for a mistyped count. */
@@ -287,7 +288,7 @@ function dropConfirmed() {
 }
 
 dropConfirmed();
-if (list) enterList();
+if (list) eachList(enterList);
 if (list && form) startList(form);
 
 // Back may show this page as it was, although another list has been visited since.

@@ -1,28 +1,28 @@
 // Automatic columns: they are chosen again as the first messages arrive or when later ones look alike, and stay when the user adds one.
 import { cutArrived, tellsMoreApart, twinArrived } from "./alike.js";
-import "./clicks.js";
 import { $, $$, on } from "./dom.js";
+import { eachList, fetchForList, isUpdating } from "./listevents.js";
 import { restart } from "./live.js";
 import { adopt, rove } from "./rows.js";
 
 const checkInterval = 500;
 const fetchTimeout = 10000;
-const scrollKey = "headerglass-scroll";
 
-const table = $("table.rows");
+/** @type {HTMLTableElement} Back may put another one in its place. */
+let table;
 const rows = $("#rows");
 const feed = $("#live");
 
 /** How many rows the columns were chosen for. More may have arrived before this module was loaded. */
-let chosenFor = Number(table.dataset.provisional);
+let chosenFor = 0;
 /** A pointer that happened to rest where the first rows appeared aims at nothing. */
-let pointed = chosenFor > 0;
+let pointed = false;
 
 /** Whoever clicks through the values of a filter expects the same columns, whatever arrives. */
-const staysChosen = /[?&]layout=/.test(location.search) && /[?&](q|filter)=/.test(location.search);
+let staysChosen = false;
 
 const rowCount = () => $$("[data-seq]", rows).length;
-const inUse = () => (pointed && table.matches(":hover")) || table.contains(document.activeElement);
+const inUse = () => isUpdating() || (pointed && table.matches(":hover")) || table.contains(document.activeElement);
 
 /**
  * @param {Document} page
@@ -49,8 +49,8 @@ async function chooseAgain(widens) {
   const count = rowCount();
   const url = new URL(feed.dataset.page, location.href);
   if (widens) url.searchParams.set("layout", feed.dataset.layout);
-  const response = await fetch(url, { signal: AbortSignal.timeout(fetchTimeout) });
-  const page = new DOMParser().parseFromString(await response.text(), "text/html");
+  const { text } = await fetchForList(url, { signal: AbortSignal.timeout(fetchTimeout) });
+  const page = new DOMParser().parseFromString(text, "text/html");
   if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) throw new Error("not the same list");
 
   const changed = widens || table.hasAttribute("data-provisional") ? layout(page) !== layout(document) : tellsMoreApart(page);
@@ -62,8 +62,8 @@ async function chooseAgain(widens) {
 
 async function watchArrivals() {
   const due = table.hasAttribute("data-provisional") ? rowCount() !== chosenFor : !staysChosen && twinArrived();
-  if (!inUse() && !$("#live[data-paused], #search") && (due || cutArrived())) {
-    await chooseAgain(!due).catch(() => (chosenFor = rowCount())); // the next arrival tries again
+  if (!inUse() && !$("#live:is([data-paused], :not([data-url])), #search") && (due || cutArrived())) {
+    await chooseAgain(!due).catch((error) => error.name === "AbortError" || (chosenFor = rowCount())); // the next arrival tries again
   }
   setTimeout(watchArrivals, checkInterval);
 }
@@ -117,26 +117,14 @@ function passColumns(control, attribute) {
   control.setAttribute(attribute, url.pathname + url.search);
 }
 
-const cause = () => new URLSearchParams(location.search).get("cause");
-
-/** A list's controls load a new page. That must be scrolled like this one, or a cause's summary would hide the list. */
-function keepScroll() {
-  sessionStorage.setItem(scrollKey, JSON.stringify({ of: cause(), left: $("#scroll").scrollLeft, top: scrollY }));
-}
-
-function restoreScroll() {
-  const kept = JSON.parse(sessionStorage.getItem(scrollKey) || "null");
-  sessionStorage.removeItem(scrollKey);
-  if (!kept || kept.of !== cause() || location.hash) return;
-
-  $("#scroll").scrollLeft = kept.left;
-  scrollTo(0, kept.top);
-}
-
-restoreScroll();
-on("click", ".rows thead a, [data-cause] :is(.pager a, #keys a:not(li > a), .bar [form])", (event) => event.ctrlKey || event.metaKey || keepScroll());
+eachList(() => {
+  table = $("table.rows");
+  chosenFor = Number(table.dataset.provisional);
+  pointed = chosenFor > 0;
+  staysChosen = /[?&]layout=/.test(location.search) && /[?&](q|filter)=/.test(location.search);
+});
 document.addEventListener("click", keepColumns, { capture: true });
 on("submit", "form[action]", (_, form) => passColumns(form, "action"));
 on("click", "a[href]:not([href*='/help/'], .reminder *)", (_, link) => passColumns(link, "href"));
-table.addEventListener("pointermove", () => (pointed = true));
-if (feed?.dataset.url) watchArrivals();
+on("pointermove", "table.rows", () => (pointed = true));
+watchArrivals();

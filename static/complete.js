@@ -1,5 +1,6 @@
 // The filter's input offers the names and values really seen: a combobox as the ARIA practices describe it.
 import { $, num } from "./dom.js";
+import { eachList } from "./listevents.js";
 
 const input = $("#q");
 const box = $("#q-names");
@@ -81,7 +82,11 @@ function take(i) {
 }
 
 export function begin() {
-  input.removeAttribute("list"); // which serves where there is no script
+  eachList(() => {
+    input.removeAttribute("list"); // which serves where there is no script
+    input.setAttribute("aria-expanded", String(!box.hidden));
+    if (!box.hidden) point(at);
+  });
   let timer = 0;
   input.addEventListener("input", () => {
     clearTimeout(timer);

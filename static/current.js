@@ -1,6 +1,7 @@
 // @ts-check
 // Keeps Failures, a cause and the queues current. The websocket names the version of what they show, and a page of
 // another version is fetched again.
+import { eachList, fetchForList, isUpdating } from "./listevents.js";
 import { show } from "./steady.js";
 import { moment } from "./zone.js";
 
@@ -13,12 +14,14 @@ const graceMs = 3000; // before the page says that it is behind
 
 const note = /** @type {HTMLElement} */ (document.getElementById("behind"));
 const { feed = "", every } = note.dataset;
-const hasRowFeed = document.querySelector("#live[data-url]") !== null; // which renews the status itself
-const parts = hasRowFeed ? "[data-current]" : "[data-current], #broker";
+const hasRowFeed = () => document.querySelector("#live[data-url]") !== null; // which renews the status itself
 
-let { url = "", version: fetched } = note.dataset;
-let announced = fetched;
-let completes = "completes" in note.dataset;
+let url = "";
+/** @type {string | undefined} */
+let fetched;
+/** @type {string | undefined} */
+let announced;
+let completes = false;
 /** @type {WebSocket | null} */
 let socket = null;
 /** @type {Document | null} fetched, and not yet shown as it is */
@@ -45,8 +48,9 @@ async function fetchPage() {
   const began = Date.now();
   fetching = true;
   try {
-    const answer = await fetch(url || location.href, { headers: { "Headerglass-Refresh": "1" }, signal: AbortSignal.timeout(60000) });
-    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    const options = { headers: { "Headerglass-Refresh": "1" }, signal: AbortSignal.timeout(60000) };
+    const { response: answer, text } = await fetchForList(url || location.href, options);
+    const page = new DOMParser().parseFromString(text, "text/html");
     const next = page.getElementById("behind");
     if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) location.reload(); // not a proxy's 404: the queue is closed
     if (answer.ok && next) {
@@ -65,8 +69,8 @@ async function fetchPage() {
 }
 
 function update() {
-  if (!newer) return;
-  const result = show(newer, parts, completes);
+  if (!newer || isUpdating()) return;
+  const result = show(newer, hasRowFeed() ? "[data-current]" : "[data-current], #broker", completes);
   waits = result === "waits";
   if (waits) return;
 
@@ -93,7 +97,7 @@ function tick() {
   update();
 
   if (!outdated && !waits && !lost) trueAt = now;
-  if (!hasRowFeed) document.documentElement.toggleAttribute("data-lost", lost);
+  if (!hasRowFeed()) document.documentElement.toggleAttribute("data-lost", lost);
   const why = lost ? "No connection." : waits ? "Paused under the pointer." : "Updating…";
   const words = `As of ${moment(new Date(trueAt))}. ${why}`;
   note.hidden = now - trueAt < graceMs;
@@ -101,4 +105,12 @@ function tick() {
 }
 
 setInterval(tick, tickMs);
-tick();
+eachList(() => {
+  ({ url = "", version: fetched } = note.dataset);
+  announced = fetched;
+  completes = "completes" in note.dataset;
+  newer = null;
+  restUntil = 0;
+  fetchedAt = heardAt = trueAt = Date.now();
+  tick();
+});

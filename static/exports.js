@@ -1,8 +1,10 @@
 // @ts-check
 // The Export menu counts the cut bodies when it opens, and if there is none, its links hold a download to that.
 import { $, $$, num, on } from "./dom.js";
+import { eachList } from "./listevents.js";
 
-const menu = $(".files");
+/** @type {HTMLDetailsElement} */
+let menu;
 const noneCut = "cut=0";
 
 /** The filter for the chosen rows, or "". */
@@ -102,9 +104,11 @@ export function narrowExports(filter, rows) {
   count();
 }
 
-if (menu) {
-  menu.addEventListener("toggle", count);
-  addEventListener("columns", drawLinks);
-  on("click", ".files a[data-bodies]", (_, link) => explainFailure(link));
-  count(); // the menu may have been opened before this module was loaded
-}
+addEventListener("columns", drawLinks);
+on("click", ".files a[data-bodies]", (_, link) => explainFailure(link));
+eachList(() => {
+  menu = $(".files");
+  chosen = "";
+  menu?.addEventListener("toggle", count);
+  if (menu) count(); // the menu may have been opened before this module was loaded
+});

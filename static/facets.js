@@ -1,259 +1,178 @@
 // @ts-check
-// A click in the sidebar loads a new page. This puts the clicked line back under the pointer, and the focus back on it.
-import { $, $$, on, root } from "./dom.js";
-import { findLine, idOf, nameLineOf } from "./lines.js";
-import { holdRankings, rankingsOf, releaseRankings } from "./ranking.js";
-import { flush, follow, linger, open, press, resumeClicks, sendRange } from "./ticks.js";
-
-/**
- * @typedef {object} Spot
- * @property {string} path of the page that the click leads to
- * @property {string} name
- * @property {string} option "" for the name itself
- * @property {number} top where the line was in the window
- * @property {number} scrolled how far the window was scrolled, as it is on a phone and below a cause
- * @property {DOMRect} frame of the sidebar, for earlypresses.js
- * @property {boolean} pointed the pointer is still in the sidebar
- * @property {string} focus a selector of the control within the line, if it had the focus for the keyboard
- * @property {string[][]} draft the names and values of the fields that were being filled in meanwhile
- * @property {import("./ranking.js").Ranking[]} rankings
- */
-
-const storageKey = "headerglass-sidebar";
-const typingPauseMs = 1500;
+// Renews the sidebar, for another list or with new counts, without moving the line that the user is on.
+import { $, $$, root } from "./dom.js";
+import { findLine, idOf, nameLineOf, valuesOf } from "./lines.js";
+import { eachList, isUpdating } from "./listevents.js";
+import { morph } from "./morph.js";
+import { holdOrder } from "./ranking.js";
 
 /** @type {HTMLElement} */
 const sidebar = $("#keys");
 
-/** @type {HTMLElement | null} the name that was clicked in, until the pointer and the focus leave the sidebar */
-let held = null;
+/** @type {{x: number, y: number} | null} where the pointer is, if in the sidebar. A finger counts until its next tap. */
+let pointer = null;
+/** @type {Element | null} the control in the sidebar that has asked for the next list */
+let used = null;
+/** @type {Element | null} the names as the server has sorted them, while the user's order is held */
+let sorted = null;
+/** @type {HTMLElement | null} the name above which a gap stands in for lines that have gone */
+let spaced = null;
 
-/** @type {((pointed?: boolean) => void) | null} saves the spot of the click whose page is loading */
-let saveSpot = null;
+const isHeld = () => pointer !== null || sidebar.contains(document.activeElement);
 
-/** A new page has no :hover before the pointer moves, although the pointer is still where it has clicked. */
-export const isHeld = () => held !== null;
+/** @param {Element} element */
+const topOf = (element) => element.getBoundingClientRect().top;
 
-/** @param {Element | null} control */
-function selectorOf(control) {
-  if (control instanceof HTMLInputElement) return `:scope > .facet > form > [name=${control.name}]`;
-  return control?.matches(".check") ? ":scope > .check" : ":scope > .has";
+/** Returns an open line if one is in sight, or else the first one. Without an open line, a sidebar at its top stays there. */
+function lineInSight() {
+  const frame = sidebar.getBoundingClientRect();
+  const inSight = $$("#names > ul > li").filter((line) => {
+    const box = line.getBoundingClientRect();
+    return box.height > 0 && box.bottom > frame.top && box.top < frame.bottom;
+  });
+  return inSight.find((line) => line.matches(".open")) ?? (sidebar.scrollTop ? inSight[0] : null);
+}
+
+/** @returns {Element | null} */
+function usersSpot() {
+  const pointed = pointer && document.elementFromPoint(pointer.x, pointer.y)?.closest("#names :is(li, p, h2, form)");
+  return pointed ?? document.activeElement?.closest("#names :is(li, form)") ?? null;
+}
+
+function removeGaps() {
+  spaced?.style.removeProperty("margin-top");
+  spaced = null;
+  $("#names").style.paddingBottom = "";
 }
 
 /**
- * @param {Element} control
- * @param {string} path
- * @param {boolean} byKeyboard
+ * Notes where an element is, and returns a function that scrolls it, or else its name, back there. If the lines around
+ * it have become too few for that, a gap stands in for them until the user leaves.
+ * @param {Element | null} spot
  */
-function keepSpot(control, path, byKeyboard) {
-  // After "more", the keyboard goes on from the last value.
-  const lastValue = control.closest(".more")?.closest(".values")?.querySelector(":scope > [aria-label] > li:last-child");
-  const line = lastValue ?? control.closest("[data-is], [data-name], .fold") ?? control;
-  const name = line.matches("[data-name]") ? line : nameLineOf(line);
-  const focus = byKeyboard ? selectorOf(document.activeElement) : "";
-  const fields = control instanceof HTMLInputElement ? [...(control.form?.querySelectorAll("input") ?? [])] : [];
-  const draft = fields.filter((field) => field.value !== field.defaultValue).map((field) => [field.name, field.value]);
-  const rankings = control.closest(".more, .among") ? [] : rankingsOf(sidebar, control);
-  let wasPointed = !byKeyboard;
+function pin(spot) {
+  const name = nameLineOf(spot);
+  const [top, nameTop] = [spot, name].map((element) => (element ? topOf(element) : 0));
 
-  saveSpot = (pointed = wasPointed) => {
-    wasPointed = pointed;
-    /** @type {Spot} */
-    const spot = {
-      path, draft, rankings, pointed,
-      focus: sidebar.contains(document.activeElement) ? focus : "",
-      name: idOf(name),
-      option: line === name ? "" : idOf(line),
-      top: line.getBoundingClientRect().top,
-      scrolled: scrollY,
-      frame: sidebar.getBoundingClientRect(),
-    };
-    sessionStorage.setItem(storageKey, JSON.stringify(spot));
+  return () => {
+    removeGaps();
+    const newName = name && findLine(idOf(name), sidebar);
+    const newSpot = spot?.isConnected ? spot : newName && spot?.matches("li") && findLine(idOf(spot), newName);
+    const line = newSpot || newName;
+    const shift = () => (line ? topOf(line) - (newSpot ? top : nameTop) : 0);
+
+    // A new line is empty until the next frame, and a click on it would be lost.
+    const lowest = innerHeight + shift();
+    for (const other of $$("#names > ul > li").filter((other) => topOf(other) < lowest)) other.style.contentVisibility = "visible";
+
+    const isMoved = () => Math.abs(shift()) >= 1;
+    if (isMoved()) sidebar.scrollTop += shift();
+    if (isMoved() && root.scrollHeight > innerHeight && isHeld()) scrollBy(0, shift());
+    if (!isMoved() || !pointer || !line) return;
+
+    spaced = shift() < 0 ? line.closest("#names > ul > li, #names > :not(ul)") : null;
+    if (spaced) spaced.style.marginTop = `${-shift()}px`;
+    else $("#names").style.paddingBottom = `${innerHeight + shift()}px`;
+    sidebar.scrollTop += shift();
   };
-  saveSpot();
 }
 
 /**
- * Scrolls a line to its place. If the lines above it have become too few for that, a gap stands in for them until the
- * pointer leaves.
- * @param {Element} line
- * @param {HTMLElement} name the line of its header
- * @param {Spot} spot
+ * @param {Element} names the server's
+ * @param {string} lists a selector of those that keep their order while the user is in the sidebar
+ * @param {Element | null} spot
  */
-function moveTo(line, name, spot) {
-  const shift = () => line.getBoundingClientRect().top - spot.top;
+function hold(names, lists, spot) {
+  sorted = isHeld() ? document.importNode(names, true) : null;
+  if (sorted) holdOrder(names, $$(lists, sidebar), spot);
+}
 
-  // A line that has not been in sight has only an estimated height.
-  for (const other of $$("#names > ul > li")) other.style.contentVisibility = "visible";
-  sidebar.scrollTop += shift();
-  if (line === name || Math.abs(shift()) < 1) return;
-  if (root.scrollHeight > innerHeight) return scrollBy(0, shift());
-  if (!spot.pointed) return;
+/**
+ * The server counts without knowing what was typed into a search among values, and may have had no time for a name.
+ * @param {Element} names
+ */
+function keepValues(names) {
+  for (const facet of $$("#names .facet")) {
+    const name = findLine(idOf(facet.parentElement), names);
+    const wanted = name?.querySelector(":scope > .facet");
+    const search = $(":scope > .among [name=contain]", facet);
+    if (!wanted || (wanted.firstChild && search?.value === search?.defaultValue)) continue;
 
-  if (shift() < 0) name.style.marginTop = `${-shift()}px`;
-  else $("#names").style.paddingBottom = "100vh";
-  sidebar.scrollTop += shift();
+    const kept = facet.cloneNode(true);
+    for (const count of $$("[data-is] > .n", kept)) {
+      count.textContent = findLine(idOf(count.parentElement), wanted)?.querySelector(".n")?.textContent ?? count.textContent;
+    }
+    wanted.replaceWith(kept);
+  }
+}
+
+/** @param {Element} names */
+function renew(names) {
+  const spot = usersSpot();
+  const unpin = pin(spot ?? lineInSight());
+  keepValues(names);
+  hold(names, "#names > ul, ul[aria-label]", spot);
+  morph($("#names"), names);
+  dispatchEvent(new Event("names"));
+  unpin();
+}
+
+/** @param {string} html the content of #names, with new counts */
+export function recount(html) {
+  if (sidebar) renew(Object.assign($("#names").cloneNode(), { innerHTML: html }));
 }
 
 function release() {
-  if (!held || sidebar.matches(":hover, :focus-within")) return;
-
-  held.style.marginTop = "";
-  $("#names").style.paddingBottom = "";
-  held = null;
-  releaseRankings();
+  if (sorted && !isHeld() && !isUpdating()) renew(sorted);
 }
 
-/** After Back or a typed filter, a long sidebar would start at its top. */
+/** After Back or a typed filter, the open values may be out of sight. So may those that a key has just opened. */
 function showOpenValues() {
   const line = $("#facet")?.parentElement;
-  if (!line || sidebar.scrollTop || location.hash) return;
+  if (!line || pointer || (sidebar.scrollTop && !location.hash)) return;
 
-  const top = line.getBoundingClientRect().top - sidebar.getBoundingClientRect().top;
-  if (top > sidebar.clientHeight) sidebar.scrollTop = top - sidebar.clientHeight / 3;
+  const top = topOf(line) - topOf(sidebar);
+  const lowest = location.hash ? sidebar.clientHeight / 2 : sidebar.clientHeight;
+  if (top < 0 || top > lowest) sidebar.scrollTop += top - sidebar.clientHeight / 3;
 }
 
-/**
- * A click beside a message leads to the list alone if the message does not match the new filter.
- * @param {string} path
- */
-const listOf = (path) => path.replace(/m\/\d+$/, "");
+/** @param {Document} page */
+function prepareSwap(page) {
+  // After "more", the user goes on from the last value.
+  const lastValue = used?.closest(".more") && [...(valuesOf(nameLineOf(used))?.querySelectorAll(":scope > [aria-label] > li") ?? [])].at(-1);
+  if (lastValue && used?.matches(":focus")) $(".has", lastValue).focus({ preventScroll: true });
 
-function returnToSpot() {
-  /** @type {Spot | null} */
-  const spot = JSON.parse(sessionStorage.getItem(storageKey) ?? "null");
-  sessionStorage.removeItem(storageKey);
-  const name = spot?.name && findLine(spot.name, sidebar);
-  if (!spot || !name || listOf(spot.path) !== listOf(location.pathname)) return showOpenValues();
+  const spot = lastValue || usersSpot();
+  const unpin = pin(spot ?? lineInSight());
+  hold($("#names", page), used?.closest(".more, .among") ? ":not(*)" : "[data-ranked]", spot);
 
-  if (spot.pointed || spot.focus) {
-    held = name;
-    holdRankings(sidebar, spot.rankings);
-  }
-  if (!location.hash) scrollTo(0, spot.scrolled);
-
-  const line = (spot.option && findLine(spot.option, name)) || name;
-  const isLost = spot.option && line === name;
-  if (isLost) name.scrollIntoView({ block: "nearest" });
-  else if (!location.hash) moveTo(line, name, spot); // a name that was just opened shows its values instead
-
-  for (const [field, value] of spot.draft) {
-    const input = name.querySelector(`:scope > .facet > form > [name=${field}]`);
-    if (input instanceof HTMLInputElement) input.value = value;
-  }
-
-  const focused = spot.focus && (line.querySelector(spot.focus) ?? name.querySelector(".has"));
-  if (focused instanceof HTMLElement) giveFocus(focused);
-}
-
-/**
- * The browser takes the focus away again when it scrolls to #facet, which may be as late as the end of the load.
- * @param {HTMLElement} control
- */
-function giveFocus(control) {
-  const focus = () => document.activeElement === document.body && control.focus({ preventScroll: true });
-  focus();
-  if (!location.hash) return;
-
-  requestAnimationFrame(focus);
-  addEventListener("load", () => requestAnimationFrame(focus));
-}
-
-/** earlypresses.js has kept the presses that came before the sidebar was in its place. */
-function replayEarlyPresses() {
-  /** @type {{ x: number, y: number }[]} */
-  const presses = JSON.parse(root.dataset.presses ?? "[]");
-  delete root.dataset.presses;
-  dispatchEvent(new Event("sidebarready"));
-
-  for (const { x, y } of presses) {
-    const link = document.elementFromPoint(x, y)?.closest("#names li a");
-    if (!(link instanceof HTMLAnchorElement)) continue;
-    keepSpot(link, link.pathname, false);
-    follow(link);
-  }
-  if (!presses.length) return;
-
-  // The button may still be down.
-  const ignore = (/** @type {Event} */ event) => event.preventDefault();
-  sidebar.addEventListener("click", ignore, { once: true });
-  addEventListener("pointerdown", () => sidebar.removeEventListener("click", ignore), { once: true });
-}
-
-/** @param {MouseEvent} event */
-function plainLinkOf(event) {
-  const isPlain = !event.button && !event.ctrlKey && !event.metaKey && !event.shiftKey && !event.altKey && !event.defaultPrevented;
-  const link = isPlain && event.target instanceof Element && event.target.closest("#names a");
-  return link instanceof HTMLAnchorElement ? link : null;
-}
-
-// This listens on the window, because listeners on the document complete the link first.
-addEventListener("click", (event) => {
-  const link = plainLinkOf(event);
-  if (!link) return;
-
-  event.preventDefault();
-  keepSpot(link, link.pathname, !event.detail);
-  follow(link);
-});
-
-addEventListener("pointerdown", (event) => {
-  const link = plainLinkOf(event);
-  if (link) press(link);
-});
-
-on("submit", "#names form", (event, /** @type {HTMLFormElement} */ form) => {
-  event.preventDefault();
-  const url = new URL(form.action);
-  keepSpot(form, url.pathname, true);
-  if (form.matches(".between")) return sendRange(form);
-
-  for (const [name, value] of new FormData(form)) url.searchParams.append(name, String(value));
-  url.hash = "";
-  open(url.href);
-});
-
-on("pointerover", ".check", () => linger());
-on("focusin", "[data-is]", () => linger());
-
-// Whoever goes on to a field before the next page has come finds it there as they left it.
-for (const type of ["focusin", "input"]) {
-  on(type, "#names input", (_, field) => {
-    if (!saveSpot) return;
-    keepSpot(field, location.pathname, true);
-    linger(typingPauseMs);
+  // Other scripts change the height of the bar above the sidebar when the list is shown.
+  const focusedName = nameLineOf(document.activeElement);
+  queueMicrotask(() => {
+    unpin();
+    if (!spot || location.hash) showOpenValues();
+    if (focusedName && document.activeElement === document.body) findLine(idOf(focusedName), sidebar)?.querySelector("a")?.focus();
   });
 }
-on("focusin", ".among", () => import("./valuesearch.js"));
 
-addEventListener("pointermove", (event) => event.composedPath().includes(sidebar) || release());
-addEventListener("pageshow", (event) => event.persisted && (saveSpot = null));
+/** @param {PointerEvent} event */
+function track(event) {
+  pointer = event.composedPath().includes(sidebar) ? { x: event.x, y: event.y } : null;
+  release();
+}
 
 if (sidebar) {
-  addEventListener("focusin", ({ target }) => {
-    if (target instanceof Node && sidebar.contains(target)) return;
-    saveSpot?.();
-    flush();
+  addEventListener("listrequest", (event) => (used = /** @type {CustomEvent} */ (event).detail ?? null));
+  addEventListener("beforelist", (event) => prepareSwap(/** @type {CustomEvent} */ (event).detail));
+  for (const type of /** @type {const} */ (["pointerover", "pointermove", "pointerdown"])) addEventListener(type, track);
+  sidebar.addEventListener("pointerleave", (event) => {
+    if (event.pointerType === "touch") return;
+    pointer = null;
     release();
   });
-  sidebar.addEventListener("scroll", () => saveSpot?.());
-  sidebar.addEventListener("pointerleave", (event) => {
-    if (event.pointerType === "touch") return; // a finger leaves with each tap
-    saveSpot?.(false);
-    if (!document.activeElement?.matches("#names input")) flush();
-  });
+  sidebar.addEventListener("focusout", () => setTimeout(release));
+  sidebar.addEventListener("focusin", (event) => /** @type {Element} */ (event.target).closest(".among") && import("./valuesearch.js"));
 
-  // The page's own keys would take Space for Pause.
-  sidebar.addEventListener("keydown", (event) => {
-    const box = event.target instanceof Element && event.target.closest("[data-is]")?.querySelector(".check");
-    if (event.key !== " " || !(box instanceof HTMLElement)) return;
-
-    event.preventDefault();
-    box.click();
-  });
-
-  returnToSpot();
-  resumeClicks(sidebar);
-  replayEarlyPresses();
-  sidebar.toggleAttribute("data-ready"); // without an open name, this module loads after the page, and tests must wait for it
+  if (!location.hash) showOpenValues();
+  eachList(() => sidebar.toggleAttribute("data-ready", true)); // tests wait for it
 }

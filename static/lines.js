@@ -1,5 +1,5 @@
 // @ts-check
-// Identifies the lines of the sidebar from one page to the next.
+// Identifies the lines of the sidebar from one list to the next.
 
 /**
  * A name's line has its operand, and a value's its condition. A value that is too long for one has only its text.

@@ -1,8 +1,11 @@
 // The live feed: rows put above the others as they arrive, at the pace this browser paints them.
 import { $, announce, count, num, put, root, seqIn, tell } from "./dom.js";
+import { eachList, fetchForList } from "./listevents.js";
+import * as morph from "./morph.js";
 import { keepPause, listHeaders, noteRestart, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
+import { showList } from "./update.js";
 import { moment } from "./zone.js";
 
 const maxRows = 150; // every arrival lays them all out again, before a key is answered
@@ -25,6 +28,7 @@ let unsaid = 0;
 let heard = Date.now(); // when the explorer last said something
 let called = 0; // when it was last called
 let offline = false; // the browser says so, and nothing has come since
+let leaving = 0; // when another page began to load, at which Firefox closes the websocket
 let told = ""; // what is said while there is news
 
 let held = false; // the pointer is down in the rows
@@ -70,13 +74,14 @@ function release() {
 }
 
 /** Whether what the page says of the explorer may no longer be so: it says something at least every 5 s. */
-const lost = () => offline || Date.now() - heard > 10000 || (attempts > 0 && !polls);
+const lost = () => offline || Date.now() - heard > 10000 || (attempts > 0 && !polls && Date.now() - leaving > 10000);
 
 function label(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
 function draw() {
+  if (!button.dataset.url) return;
   const still = paused();
   const dead = lost();
   root.toggleAttribute("data-lost", dead);
@@ -219,7 +224,7 @@ function status(message) {
   const broker = $("#broker");
   if (message.html && broker && !$("#safety:popover-open")) {
     if (broker.contains(document.activeElement) || $("#bypass, #why")) {
-      import("./morph.js").then((module) => module.status(message.html));
+      morph.status(message.html);
     } else {
       broker.outerHTML = message.html;
     }
@@ -231,14 +236,14 @@ function status(message) {
 
 // Where something between the browser and the explorer does not pass websockets, the newest page is asked for instead.
 async function poll() {
-  if (attempts < 2 || document.hidden || root.dataset.ended) return;
+  if (attempts < 2 || !button.dataset.url || document.hidden || root.dataset.ended) return;
   try {
     const url = new URL(button.dataset.page, location);
     for (const column of new URL(button.dataset.url, location).searchParams.getAll("telling")) url.searchParams.append("telling", column);
-    const answer = await fetch(url, { headers: listHeaders(), signal: AbortSignal.timeout(10000) });
+    const { response: answer, text } = await fetchForList(url, { headers: listHeaders(), signal: AbortSignal.timeout(10000) });
     if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) return restarted(); // not a proxy's 404: the queue is closed
     if (!answer.ok) throw answer;
-    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    const page = new DOMParser().parseFromString(text, "text/html");
     const to = cursor($("#live", page).dataset.after);
     if (attempts < 2) return; // the websocket is back
     if ($("#live", page).dataset.run !== button.dataset.run) return restarted();
@@ -253,15 +258,15 @@ async function poll() {
     status({ html: $("#broker", page)?.outerHTML, keys, chart, total });
     const html = added.map((row) => row.outerHTML).join("");
     if (html) take({ html, count: added.length, missed: 0, anew: added.length === all.length, hasOlder: !!$("#older a", page) });
-  } catch {
-    polls = false;
+  } catch (error) {
+    polls &&= error.name === "AbortError"; // another list has come
   }
   draw();
 }
 
 function connect() {
   clearTimeout(timer);
-  if (socket || document.hidden || root.dataset.ended) return;
+  if (socket || !button.dataset.url || document.hidden || root.dataset.ended) return;
   const url = new URL(button.dataset.url, location);
   url.protocol = location.protocol === "https:" ? "wss:" : "ws:";
   const from = after;
@@ -281,7 +286,7 @@ function connect() {
     polls = false;
     draw();
   };
-  ws.onmessage = receive;
+  ws.onmessage = (event) => socket === ws && receive(event);
   ws.onclose = () => {
     if (socket === ws) retry();
   };
@@ -305,7 +310,8 @@ function disconnect() {
   clearTimeout(timer);
   const ws = socket;
   socket = null;
-  ws?.close();
+  if (ws?.readyState === WebSocket.CONNECTING) ws.onopen = () => ws.close(); // closing it now would count as a failure
+  else ws?.close();
 }
 
 /** Follows on from another table, which `replace` puts in place. Reports false while the list must stand still. */
@@ -325,7 +331,7 @@ export function toggle() {
   if (!button || (button.dataset.url && $("[data-stopped]"))) return;
   if (!button.dataset.url) {
     keepPause(false);
-    location.assign(button.dataset.latest);
+    showList(button.dataset.latest);
     return;
   }
   byHand = !resumable();
@@ -364,11 +370,8 @@ export function start() {
   // Taking the focus from the rows would turn Resume into Pause before the click.
   button.addEventListener("mousedown", (event) => event.preventDefault());
   noticeRestart();
-  if (!button.dataset.url || !rows || root.dataset.view === "full") return;
+  if (!rows) return;
   $("button", pill).addEventListener("click", showNew);
-  after = cursor(button.dataset.after);
-  byHand = wasPaused();
-  stays = button.dataset.paused === "auto"; // of the rows that Back has restored
   for (const [target, type] of [[scroll, "scroll"], [document, "scroll"], [document, "selectionchange"], [rows, "focusin"], [rows, "focusout"]]) {
     target.addEventListener(type, () => requestAnimationFrame(draw), { passive: true });
   }
@@ -381,6 +384,7 @@ export function start() {
   for (const part of [rows, pill]) part.addEventListener("pointermove", aim, { passive: true });
   document.addEventListener("visibilitychange", () => (document.hidden ? disconnect() : connect()));
   addEventListener("session", connect);
+  addEventListener("beforeunload", () => (leaving = Date.now()));
   addEventListener("pagehide", disconnect);
   addEventListener("pageshow", (event) => event.persisted && connect());
   addEventListener("offline", () => {
@@ -398,6 +402,24 @@ export function start() {
     if (unsaid) announce(count(unsaid, "new message"));
     unsaid = 0;
   }, 10000);
+  eachList(subscribe);
+}
+
+/**
+ * Follows the list that is shown, from its newest row on.
+ * @param {import("./listevents.js").Update} [update]
+ */
+function subscribe(update) {
+  disconnect();
+  waiting = [];
+  fresh = unsaid = 0;
+  heard = Date.now();
+  if (update) told = "";
+  if (update && !polls) attempts = 0;
+  root.removeAttribute("data-lost");
+  after = cursor(button.dataset.after);
+  byHand = wasPaused();
+  stays = button.dataset.paused === "auto"; // of the rows that Back has restored
   draw();
   connect();
 }

@@ -1,5 +1,6 @@
 // Marked messages and their comparison. choice.js loads this, and uses the marks for actions.
 import { $, $$, count, tell } from "./dom.js";
+import { eachList } from "./listevents.js";
 import { current } from "./rows.js";
 
 const key = "headerglass-marks";
@@ -144,6 +145,6 @@ function forgetStale() {
 }
 
 forgetStale();
-draw();
+eachList(draw);
 restore();
 for (const part of $$("#rows, #inspector")) new MutationObserver(draw).observe(part, { childList: true });

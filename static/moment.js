@@ -1,5 +1,6 @@
 // A moment that was marked: what came since is a click away, on every page of the list. Loaded with the sheet of times.
 import { $, remember, remembered, tell } from "./dom.js";
+import { eachList } from "./listevents.js";
 import { moment } from "./zone.js";
 
 function draw() {
@@ -21,4 +22,4 @@ export function mark(time) {
   tell("This moment is marked");
 }
 
-draw();
+eachList(draw);

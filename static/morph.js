@@ -1,47 +1,81 @@
 // @ts-check
 // Updates a part of the page in place, so that the focus, a selection and open details survive.
 
+/** The server sends no style, and the user decides what is open. */
+const ownAttributes = ["open", "style"];
+/** Links scroll to these ids, which pass from one element to another. */
+const movingIDs = ["facet", "found"];
+
 /**
- * Makes a node look like another one.
- * @param {ChildNode} shown
- * @param {Node} wanted
+ * Elements with one key stand for the same thing. Several of them are paired in their order.
+ * @param {Element} element
  */
-export function morph(shown, wanted) {
-  if (shown.isEqualNode(wanted)) return;
-  if (!(shown instanceof Element && wanted instanceof Element) || shown.tagName !== wanted.tagName) {
-    shown.replaceWith(wanted.cloneNode(true));
-    return;
-  }
-
-  for (const name of new Set([...shown.getAttributeNames(), ...wanted.getAttributeNames()])) {
-    const value = wanted.getAttribute(name);
-    if (name === "open" || value === shown.getAttribute(name)) continue;
-    if (value === null) shown.removeAttribute(name);
-    else shown.setAttribute(name, value);
-  }
-
-  if (shown.id === "broker") alignByID(shown, wanted);
-
-  const children = [...shown.childNodes];
-  wanted.childNodes.forEach((child, i) => (children[i] ? morph(children[i], child) : shown.append(child.cloneNode(true))));
-  for (const extra of children.slice(wanted.childNodes.length)) extra.remove();
+function keyOf(element) {
+  const id = movingIDs.includes(element.id) ? "" : element.id;
+  const line = element.getAttribute("data-name") ?? element.getAttribute("data-is");
+  const field = element instanceof HTMLInputElement && `${element.type} ${element.name}`;
+  return `${element.tagName} ${id || line || field || element.classList[0]}`;
 }
 
 /**
- * Gives each child that has an id its wanted index, without moving it. Children are matched by index, so a banner
- * would otherwise be rebuilt, closed and without the focus, whenever a button before it comes or goes.
+ * Makes an element look like another one, which it takes apart.
  * @param {Element} shown
  * @param {Element} wanted
+ * @param {string} [leftAlone] a selector of the descendants that stay as they are
  */
-function alignByID(shown, wanted) {
-  for (const child of wanted.children) {
-    const kept = child.id && shown.children.namedItem(child.id);
-    if (!kept) continue;
+export function morph(shown, wanted, leftAlone) {
+  if ((leftAlone && shown.matches(leftAlone)) || shown.isEqualNode(wanted)) return;
+  if (shown.tagName !== wanted.tagName) return shown.replaceWith(wanted);
 
-    let surplus = [...shown.childNodes].indexOf(kept) - [...wanted.childNodes].indexOf(child);
-    for (; surplus > 0; surplus--) kept.previousSibling?.remove();
-    for (; surplus < 0; surplus++) kept.before("");
+  for (const name of new Set([...shown.getAttributeNames(), ...wanted.getAttributeNames()])) {
+    const value = wanted.getAttribute(name);
+    if (ownAttributes.includes(name) || value === shown.getAttribute(name)) continue;
+    if (value === null) shown.removeAttribute(name);
+    else shown.setAttribute(name, value);
   }
+  morphChildren(shown, wanted, leftAlone);
+}
+
+/**
+ * An element that moves loses its focus and its scroll position, so one moves only if the order has changed.
+ * @param {Element} shown
+ * @param {Element} wanted
+ * @param {string} [leftAlone]
+ */
+function morphChildren(shown, wanted, leftAlone) {
+  /** @type {Map<string, Element[]>} */
+  const unpaired = new Map();
+  for (const child of shown.children) unpaired.set(keyOf(child), [...(unpaired.get(keyOf(child)) ?? []), child]);
+  /** @type {Map<Node, Element | undefined>} */
+  const pairs = new Map([...wanted.children].map((child) => [child, unpaired.get(keyOf(child))?.shift()]));
+  for (const gone of [...unpaired.values()].flat()) gone.remove();
+
+  let next = shown.firstChild;
+  for (const child of [...wanted.childNodes]) {
+    const kept = pairs.get(child);
+    while (kept && next && !(next instanceof Element)) next = removed(next);
+
+    if (next instanceof Text && child instanceof Text) {
+      if (next.data !== child.data) next.data = child.data;
+      next = next.nextSibling;
+    } else if (kept && kept === next) {
+      next = next.nextSibling;
+    } else {
+      shown.insertBefore(kept ?? child, next);
+    }
+    if (kept) morph(kept, /** @type {Element} */ (child), leftAlone);
+  }
+  while (next) next = removed(next);
+}
+
+/**
+ * Removes a node, and returns the one after it.
+ * @param {ChildNode} node
+ */
+function removed(node) {
+  const next = node.nextSibling;
+  node.remove();
+  return next;
 }
 
 /**

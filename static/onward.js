@@ -1,6 +1,7 @@
 // Goes on with a search that took longer than a page may: until the page is full, everything was looked at, or
 // somebody stops it.
 import { $, announce, count, on } from "./dom.js";
+import { eachList } from "./listevents.js";
 import { adopt, rove } from "./rows.js";
 import { complete } from "./summary.js";
 
@@ -82,4 +83,8 @@ on("click", "#search a", (event) => {
   event.preventDefault();
   goOn();
 });
-goOn();
+addEventListener("listrequest", stop); // the next list would have to wait for it
+eachList(() => {
+  stop();
+  if ($("#search")) goOn();
+});

@@ -1,8 +1,8 @@
 // @ts-check
-// Keeps the reader's place from one page to the next: the pause, the tab of the message, and the rows.
+// Keeps the reader's place from one list or page to the next: the pause, the tab of the message, and the rows.
 //
 // The URL of a live list means "the newest messages", so loading it again on Back would show other rows. A list that
-// stands still is therefore saved when its page is left. The feed then counts the new messages from the saved cursor.
+// stands still is therefore saved when it is left. The feed then counts the new messages from the saved cursor.
 import { $, $$, root } from "./dom.js";
 import { scrolledIn } from "./message-sections.js";
 
@@ -112,7 +112,10 @@ export const noteRestart = () => sessionStorage.setItem("headerglass-restarted",
 /** @param {string | undefined} href */
 const withSidebar = (href) => withParameters(href, sidebarParameters, location.search);
 
-const listKey = () => zone + withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], location.search);
+/** The query string that the list came with. Back changes the location before its list is left. */
+let listQuery = location.search;
+
+const listKey = () => zone + withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], listQuery);
 
 /** @param {string} selector */
 const seqOf = (selector) => $(selector)?.getAttribute("data-seq") || undefined;
@@ -175,14 +178,18 @@ function restoreRows(place) {
   Object.assign(live.dataset, place.feed, { url: withSidebar(place.feed.url), page: live.dataset.page });
 }
 
-/** Returns to the saved rows after Back, or to the same message in a list with another filter. */
-export function restorePlace() {
+/**
+ * Returns to the saved rows after Back, or to the same message in a list with another filter.
+ * @param {import("./listevents.js").Update} [update]
+ */
+export function restorePlace(update) {
+  listQuery = location.search;
   const { left, places = [] } = saved();
   const same = places.find((place) => place.source === source && place.list === listKey());
   const open = seqOf("#inspector article");
   const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
   const onlySidebarChanged = left === "still" && same === places[0] && same?.feed.page !== live?.dataset.page;
-  const returns = navigation?.type === "back_forward" ||
+  const returns = (update?.returns ?? navigation?.type === "back_forward") ||
     (open ? same?.html.includes(`data-seq="${open}"`) : left === "full" || onlySidebarChanged);
 
   if (same && returns) {
@@ -195,8 +202,9 @@ export function restorePlace() {
   const seq = returns ? same?.seq : filterChanged && places[0].seq;
   if (!returns && seq === open) scroll?.scrollBy(0, rowTop() - places[0].top);
 
-  const link = !open && $(`#rows [data-seq="${seq}"] a`);
+  const link = !open && document.activeElement === document.body && $(`#rows [data-seq="${seq}"] a`);
   if (link instanceof HTMLElement) link.focus({ preventScroll: returns });
 }
 
 addEventListener("pagehide", savePlace);
+addEventListener("beforelist", savePlace);

@@ -16,7 +16,7 @@
 
   // Columns are remembered once a page shows them, so that a choice that the server refuses is not. Those of a link
   // that somebody sent are only shown. Back shows a list as it was.
-  function applyColumns({ queue }) {
+  function applyColumns({ queue }, isUpdate) {
     const choosing = sessionStorage.getItem("headerglass-choosing");
     sessionStorage.removeItem("headerglass-choosing");
     if (!queue) return;
@@ -27,16 +27,20 @@
     if (choosing === queue) return shown.length ? localStorage.setItem(key, JSON.stringify(shown)) : localStorage.removeItem(key);
 
     const chosen = JSON.parse(localStorage.getItem(key));
-    if (!chosen || shown.length || performance.getEntriesByType("navigation")[0]?.type === "back_forward") return;
+    if (isUpdate || !chosen || shown.length || performance.getEntriesByType("navigation")[0]?.type === "back_forward") return;
     for (const path of chosen) url.searchParams.append("cols", path);
     root.hidden = true;
     location.replace(url);
   }
-  try {
-    applyColumns(root.dataset);
-  } catch {
-    // Without storage, only the URL has columns.
+  function tryColumns(event) {
+    try {
+      applyColumns(root.dataset, Boolean(event));
+    } catch {
+      // Without storage, only the URL has columns.
+    }
   }
+  tryColumns();
+  addEventListener("list", tryColumns); // see listevents.js
 
   // The server needs the zone, so it is in a cookie. Earlier releases kept the choice in storage.
   const cookie = () => document.cookie.match(/(?:^| )headerglass-zone=([^;]+)/)?.[1];

@@ -1,67 +1,53 @@
 // @ts-check
-// A click changes the counts, and so the lists that are sorted by them. While the user is in the sidebar, the next page
-// shows those lists in their former order.
+// New counts change which lines the server lists, and their order. While the user is in the sidebar, the lines that
+// are shown keep their order, and new ones come last.
 import { findLine, idOf, nameLineOf, valuesOf } from "./lines.js";
 
-/**
- * @typedef {object} Ranking
- * @property {string} name
- * @property {string} list its label
- * @property {string[]} lines their ids
- * @property {string[]} markup of each line, for the list that was clicked in
- */
-
-/** @type {[Element, Element[]][]} the lists that are held, with their lines as the server has sorted them */
-let sorted = [];
-
-/**
- * @param {Element} sidebar
- * @param {Element} clicked
- * @returns {Ranking[]}
- */
-export function rankingsOf(sidebar, clicked) {
-  return [...sidebar.querySelectorAll("[data-ranked]")].map((list) => ({
-    name: idOf(nameLineOf(list)),
-    list: list.ariaLabel ?? "",
-    lines: [...list.children].map(idOf),
-    markup: clicked.closest("[data-is]")?.parentElement === list ? [...list.children].map((line) => line.outerHTML) : [],
-  }));
-}
+/** The most frequent of many values can change every second, and a list must not grow without end. */
+const maxGone = 20;
 
 /**
  * A rare value is listed only while it is ticked. Its line stays, without a count, or the next one would come under the pointer.
- * @param {string | undefined} markup
+ * @param {Element} line
+ * @param {Element} list the server's
  */
-function goneLine(markup) {
-  const line = new DOMParser().parseFromString(markup ?? "", "text/html").querySelector("li");
-  if (!line) return undefined;
-
-  line.className = "gone";
-  line.querySelector(".n")?.replaceChildren();
-  return line;
+function goneLine(line, list) {
+  const gone = /** @type {Element} */ (line.cloneNode(true));
+  gone.className = "gone";
+  gone.querySelector(".n")?.replaceChildren();
+  gone.querySelector(".check")?.setAttribute("aria-checked", String(list.querySelector(".excluded") !== null));
+  return gone;
 }
 
 /**
- * @param {Element} sidebar
- * @param {Ranking[]} rankings
+ * @param {Element} shown a list of the sidebar
+ * @param {Element} names the server's sidebar
  */
-export function holdRankings(sidebar, rankings) {
-  for (const ranking of rankings) {
-    const lists = [...(valuesOf(findLine(ranking.name, sidebar))?.children ?? [])];
-    const list = lists.find((other) => other.ariaLabel === ranking.list);
-    if (!list) continue;
+function successorOf(shown, names) {
+  const name = nameLineOf(shown);
+  if (!name) return findLine(idOf(shown.firstElementChild), names)?.parentElement;
 
-    const lines = [...list.children];
-    sorted.push([list, lines]);
-    const former = ranking.lines.map((id, i) => lines.find((line) => idOf(line) === id) ?? goneLine(ranking.markup[i]));
-    list.prepend(...former.filter((line) => line !== undefined));
-
-    const isExcluding = list.querySelector(".excluded") !== null;
-    for (const box of list.querySelectorAll(".gone > .check")) box.ariaChecked = String(isExcluding);
-  }
+  const wanted = findLine(idOf(name), names);
+  const lists = shown.matches(".types") ? wanted?.querySelector(":scope > .facet")?.children : valuesOf(wanted)?.children;
+  return [...(lists ?? [])].find((list) => list.ariaLabel === shown.ariaLabel);
 }
 
-export function releaseRankings() {
-  for (const [list, lines] of sorted) list.replaceChildren(...lines);
-  sorted = [];
+/**
+ * Sorts the server's lines like those that are shown.
+ * @param {Element} names the server's sidebar
+ * @param {Element[]} lists those that are to keep their order
+ * @param {Element | null} line the one that the user is on
+ */
+export function holdOrder(names, lists, line) {
+  for (const shown of lists) {
+    const wanted = successorOf(shown, names);
+    if (!wanted || shown.parentElement?.querySelector(":scope > .partial")) continue;
+
+    const successors = new Map([...wanted.children].map((other) => [idOf(other), other]));
+    const isUsed = line?.matches("[data-is]") && line.parentElement === shown;
+    const gone = isUsed ? [...shown.children].filter((other) => !successors.has(idOf(other))) : [];
+    for (const [i, other] of gone.entries()) if (i < maxGone || other === line) successors.set(idOf(other), goneLine(other, wanted));
+
+    wanted.prepend(...[...shown.children].flatMap((other) => successors.get(idOf(other)) ?? []));
+  }
 }

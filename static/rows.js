@@ -1,8 +1,11 @@
 // The list: opening messages beside it, moving through it, and its width.
+import { isPlainClick as plain, urlOfForm } from "./clicks.js";
 import { $, $$, announce, on, remember, root, tell } from "./dom.js";
 import { inspect, isInspected } from "./inspect.js";
+import { eachList, isUpdating } from "./listevents.js";
 import { currentSection, markTab, onCurrentTab, scrolledIn, scrollToSection, showsSections, tabAtTop } from "./message-sections.js";
 import { keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
+import { isAtOtherList, pushURL, showList } from "./update.js";
 
 const rows = $("#rows");
 const pane = $("#inspector");
@@ -114,8 +117,7 @@ function stepBeyondRows(by) {
   const url = new URL(withTab(link.href));
   if (turnsPage) {
     for (const name of ["before", "after"]) url.searchParams.delete(name);
-    if (focusedArrow()) url.hash = link.id; // the browser focuses it on the next page
-    location.assign(url);
+    showList(url);
     return;
   }
   select("");
@@ -158,8 +160,8 @@ export function step(by) {
 export function back() {
   const close = $("#close, .alone .turn a") || $("#messages");
   if (root.dataset.view === "list" || !close) return;
-  if (!rows || hasInvalidFilter()) {
-    location.assign(close.href);
+  if (!rows || hasInvalidFilter() || isUpdating()) {
+    showList(close.href);
     return;
   }
   pushURL(close.href);
@@ -198,11 +200,6 @@ function enterSection(name, isClick) {
   if (isClick) pushURL(onCurrentTab(location.href));
   else history.replaceState(history.state, "", onCurrentTab(location.href));
   keepTab();
-}
-
-function pushURL(url) {
-  history.replaceState({ htmx: true }, ""); // htmx ignores Back to an entry without this mark, such as a page's first
-  history.pushState({ htmx: true }, "", url);
 }
 
 /** Whether an arrow key is meant for the list, and not for something that scrolls or has arrows of its own. */
@@ -271,13 +268,42 @@ function answered(event) {
   import("./lastcopy.js").then((last) => last.keep(article));
 }
 
+/** @param {import("./listevents.js").Update} [update] */
+function startRows(update) {
+  restorePlace(update);
+  adopt($$("tr", rows));
+  select($("article", pane)?.dataset.seq);
+  rove();
+  if (beside.matches) $("tr.sel", rows)?.scrollIntoView({ block: "nearest" });
+}
+
+/** Another list comes with its own copy of the message, whose links have the new filter. */
+function followLists() {
+  let arrow;
+  addEventListener("listrequest", cancelOpening);
+  addEventListener("listcancel", () => select(shownSeq()));
+  addEventListener("beforelist", () => {
+    cancelOpening();
+    arrow = focusedArrow();
+    if (shownSeq() && pane.scrollTop !== placedTop) readingTop = scrolledIn();
+  });
+  addEventListener("list", () => {
+    htmx.process(pane);
+    if (root.dataset.view === "list") {
+      pane.dataset.seq = "";
+      readingTop = placedTop = 0;
+      return inspect();
+    }
+    arrived();
+    scrollMessage();
+    if (arrow) $(`a[rel="${arrow}"]`, pane)?.focus({ preventScroll: true });
+  });
+}
+
 export function start() {
   if (rows) {
-    restorePlace();
-    adopt($$("tr", rows));
-    select($("article", pane)?.dataset.seq);
-    rove();
-    if (beside.matches) $("tr.sel", rows)?.scrollIntoView({ block: "nearest" });
+    eachList(startRows);
+    followLists();
   }
   if (pane) {
     pane.dataset.seq = $("article", pane)?.dataset.seq || "";
@@ -293,6 +319,8 @@ export function start() {
   document.addEventListener("htmx:before:history:restore", (event) => {
     if (!rows) return;
     event.preventDefault();
+    if (isAtOtherList() || isUpdating()) return; // update.js fetches that list
+
     cancelOpening();
     if (!messagePath.test(location.pathname)) return closeMessage();
 
@@ -304,19 +332,19 @@ export function start() {
   });
   document.addEventListener("htmx:before:request", (event) => {
     awaited = event.detail.ctx;
-    if (hasInvalidFilter()) {
-      event.preventDefault();
-      location.assign(awaited.request.action);
-    }
     Object.assign(awaited.request.headers, listHeaders());
+    if (hasInvalidFilter() || isUpdating()) { // the message comes with the list that is on its way
+      event.preventDefault();
+      showList(awaited.request.action);
+    }
   });
   document.addEventListener("htmx:after:request", answered);
   document.addEventListener("htmx:error", ({ detail }) => detail.ctx === awaited && unreachable());
 
-  const plain = (event) => !event.defaultPrevented && event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;
   // The row that was pressed is the one that is meant, whatever has come under the pointer since.
   let pressed = null;
   on("pointerdown", "#rows", (event) => (pressed = event.target.closest("tr[data-seq]")));
+  addEventListener("list", () => (pressed = null));
   on("click", "#rows", (event) => {
     const row = event.detail ? pressed : event.target.closest("tr[data-seq]");
     if (!row || event.target.closest(".pick") || !plain(event) || !getSelection().isCollapsed) return;
@@ -333,7 +361,7 @@ export function start() {
       here.searchParams.delete(name);
       for (const value of to.searchParams.getAll(name)) here.searchParams.append(name, value);
     }
-    location.assign(here);
+    showList(here, link);
   });
   // The arrows of a message do what j and k do. This captures the click before htmx follows the link.
   pane?.addEventListener("click", (event) => {
@@ -362,7 +390,7 @@ export function start() {
     const url = new URL(withTab(link.href));
     url.pathname = location.pathname;
     if (new URL(location).searchParams.has("all")) url.searchParams.set("all", 1);
-    location.assign(url);
+    showList(url, link);
   });
   on("click", "#close", (event) => {
     if (!plain(event) || !rows) return;
@@ -376,11 +404,12 @@ export function start() {
   on("submit", "#filter", (event, form) => {
     if (!rows || !beside.matches || !$("#inspector article")) return;
     event.preventDefault();
-    const query = new URLSearchParams([...new FormData(form)].filter(([, value]) => value));
+    const query = urlOfForm(form).searchParams;
     if (new URL(location).searchParams.has("all")) query.set("all", 1);
-    location.assign(withTab(`?${query}&ifmatch=1`));
+    showList(withTab(`?${query}&ifmatch=1`), form);
   });
   on("submit", "#filter, #options", (_, form) => {
+    if (rows) return; // clicks.js leaves out the empty fields
     for (const field of form.elements) if (field.name && !field.value) field.disabled = true;
   });
   addEventListener("pageshow", () => $$(".bar :disabled").forEach((field) => (field.disabled = false)));

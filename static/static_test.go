@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -84,35 +85,37 @@ func TestEmbeddedFiles(t *testing.T) {
 	}
 }
 
-// The scripts are part of the first view, so they stay small: 21,000 bytes compressed, each by
-// itself as they travel. The bound is on what is written here; htmx comes on top, complete.js comes
-// with the focus of the filter, choice.js and marks.js with checkboxes or the first mark, lastcopy.js with an eviction,
-// onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js with its imports,
-// and heartbeat.js once the page is there, moment.js with the sheet of times, widths.js with the heads of columns,
-// facets.js with its imports once the page is there or with an open name, valuesearch.js with the focus of its field,
-// copy.js with the first copied value, and recount.js with the first new counts. current.js with its imports,
-// sections.js, plan.js and command.js belong to other pages, session.js to single sign-on, and longfilter.js to a long filter.
+// staticImport matches an import that the browser follows before the module runs, in a minified script.
+var staticImport = regexp.MustCompile(`(?:\bfrom|\bimport)"\./([^"]+)"`)
+
+// The first view waits for prefs.js, app.js, and whatever they import statically. Each is compressed by itself, as it
+// travels. The bound is on what is written here, so htmx comes on top.
 func TestScriptsAreSmall(t *testing.T) {
+	const bound = 31_000
+
 	a, err := New()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	sum := 0
-	later := []string{
-		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
-		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
-		"longfilter.js", "clicks.js",
-		"alike.js", "sections.js", "choice.js", "recount.js", "facets.js", "plan.js", "newtab.js", "pagekeys.js", "exports.js",
-		"earlypresses.js", "lines.js", "ranking.js", "ticks.js", "valuesearch.js",
-	}
-	for name, hashed := range a.hashed {
-		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {
-			sum += len(a.files[hashed]().Gzip)
+	first := []string{a.URL("prefs.js"), a.URL("app.js")}
+	for i := 0; i < len(first); i++ {
+		f := a.files[first[i]]()
+		sum += len(f.Gzip)
+		for _, match := range staticImport.FindAllSubmatch(f.Body, -1) {
+			if name := string(match[1]); !slices.Contains(first, name) {
+				first = append(first, name)
+			}
 		}
 	}
-	t.Logf("compressed: %d bytes", sum)
-	if sum > 21_000 {
-		t.Errorf("the scripts weigh %d bytes compressed", sum)
+
+	t.Logf("%d scripts, compressed: %d bytes", len(first), sum)
+	if !slices.Contains(first, a.URL("combine.js")) || slices.Contains(first, a.URL("complete.js")) {
+		t.Errorf("counted %q, want the imports of imports, and no script that is loaded on demand", first)
+	}
+	if sum > bound {
+		t.Errorf("the scripts weigh %d bytes compressed, want at most %d", sum, bound)
 	}
 }
 

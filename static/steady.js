@@ -22,7 +22,7 @@ function underMouse() {
   return control ? `${purpose(control)} ${Math.round(control.getBoundingClientRect().top)}` : "";
 }
 
-/** @param {[Element, Node][]} pairs */
+/** @param {[Element, Element][]} pairs */
 function morphAll(pairs) {
   const focused = document.activeElement?.matches(controls) ? purpose(document.activeElement) : "";
   for (const [shown, wanted] of pairs) morph(shown, wanted);
@@ -57,8 +57,8 @@ export function show(page, parts, completes) {
     return "shown";
   }
 
-  /** @type {[Element, Node][]} */
-  const undo = pairs.map(([shown]) => [shown, shown.cloneNode(true)]);
+  /** @type {[Element, Element][]} */
+  const undo = pairs.map(([shown]) => [shown, document.importNode(shown, true)]);
   for (const [shown, wanted] of pairs) keepOrder(wanted, shown);
   morphAll(pairs);
   if (underMouse() === pointedAt) return "unsorted";

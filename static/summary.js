@@ -1,6 +1,9 @@
 // What is counted beside the list: names and values, looked through and moved through; the histogram and
 // its brush; the total. All of it is brought up to date.
 import { $, $$, on, put } from "./dom.js";
+import { recount } from "./facets.js";
+import { eachList, fetchForList, isUpdating } from "./listevents.js";
+import { showList } from "./update.js";
 
 /** Makes one line of the panel, and what can be done with it, the only stop for Tab. */
 function roveNames() {
@@ -21,7 +24,8 @@ function prepareNames() {
 }
 
 export function summarise() {
-  roveNames();
+  eachList(prepareNames);
+  addEventListener("names", prepareNames);
   $("#find")?.addEventListener("input", find);
   on("focusin", "#names a", roveNames);
   on("keydown", "#names a", (event, link) => {
@@ -34,15 +38,16 @@ export function summarise() {
   });
   on("pointerdown", "#chart svg", brush);
   on("click", "#chart svg", (event) => event.preventDefault());
-  if (!$("#search")) complete(); // else after the search, which would have to wait for it
+  eachList(() => $("#search") || complete()); // else after the search, which would have to wait for it
 }
 
 let brushing = false;
 
 /** Puts in place what was counted since the page was drawn. */
 export function summary(counted) {
+  if (isUpdating()) return; // the counts would take back the ticks that are on their way
   if (!brushing) put("#chart", counted.chart);
-  if (counted.keys) import("./recount.js").then((module) => module.recount(counted.keys, prepareNames));
+  if (counted.keys) recount(counted.keys);
   const redrive = put("#total", counted.total) && $("#redrive-list");
   if (redrive) redrive.textContent = redrive.textContent.replace(/[\d,]+/, $("#total strong")?.textContent.trim());
 }
@@ -52,8 +57,8 @@ export async function complete() {
   const url = $("#chart")?.dataset.summary;
   if (!url) return;
   try {
-    const answer = await fetch(url);
-    if (answer.ok) summary(await answer.json());
+    const { response, text } = await fetchForList(url);
+    if (response.ok) summary(JSON.parse(text));
   } catch {
     // The page stays as it is, and says that it is not complete.
   }
@@ -92,6 +97,6 @@ function brush(down, svg) {
     const target = new URL(url, location);
     target.searchParams.set("from", new Date(+start + from * step).toISOString());
     target.searchParams.set("to", new Date(+start + (to + 1) * step).toISOString());
-    location.assign(target);
+    showList(target);
   };
 }

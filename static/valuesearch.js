@@ -1,7 +1,8 @@
 // @ts-check
 // Lists the hits of a search among values while it is typed. Enter loads them as a page, as it does without scripts.
-import { announce, on } from "./dom.js";
+import { $$, announce, on } from "./dom.js";
 import { findLine, idOf, nameLineOf, valuesOf } from "./lines.js";
+import { eachList, fetchForList } from "./listevents.js";
 
 const typingMs = 150;
 
@@ -17,8 +18,8 @@ async function showHits(field) {
 
   request = new AbortController();
   try {
-    const response = await fetch(url, { signal: request.signal });
-    const counted = new DOMParser().parseFromString((await response.json()).keys, "text/html");
+    const { text } = await fetchForList(url, { signal: request.signal });
+    const counted = new DOMParser().parseFromString(JSON.parse(text).keys, "text/html");
     const name = nameLineOf(field);
     const hits = valuesOf(findLine(idOf(name), counted));
     if (!hits) return;
@@ -47,6 +48,5 @@ on("keydown", ".among input", (event, field) => {
   if (first instanceof HTMLElement) first.focus();
 });
 
-// The user may have typed while this module was loading.
-const focused = document.activeElement;
-if (focused instanceof HTMLInputElement && focused.matches(".among input") && focused.value !== focused.defaultValue) search(focused);
+// The user may have typed while this module or the list was loading.
+eachList(() => $$(".among [name=contain]").filter((field) => field.value !== field.defaultValue).forEach(search));

@@ -1,6 +1,7 @@
 // Views of one's own, which this browser keeps, and how many matches the watches have counted since they were last
 // looked at. Loaded where there are watches, and by the page of the views.
 import { $, $$, num, root, tell } from "./dom.js";
+import { eachList } from "./listevents.js";
 
 const link = $("#views");
 const list = $("#own"); // on the page of the views
@@ -99,6 +100,6 @@ async function count() {
 
 if (list) draw();
 if (link.dataset.watches) {
-  count();
+  eachList(count);
   setInterval(count, 10000);
 }

@@ -1,6 +1,7 @@
 // The widths of the list's columns: pulled at the edge of a head, or with Shift and an arrow key on it, and kept for
 // every list. A double click gives a column its own width back.
 import { $$, remember, remembered } from "./dom.js";
+import { eachList } from "./listevents.js";
 
 const name = (head) => head.dataset.column || head.className.split(" ")[0];
 
@@ -15,7 +16,7 @@ function set(head, width) {
 
 function addEdge(head) {
   const kept = remembered().widths?.[name(head)];
-  if (kept > 0) head.style.width = `${kept}px`;
+  head.style.width = kept > 0 ? `${kept}px` : "";
   const edge = document.createElement("span");
   edge.className = "edge";
   edge.title = "Drag to resize; double-click to reset";
@@ -31,7 +32,7 @@ function addEdge(head) {
 }
 
 const addEdges = () => $$(".rows thead th:not(.marks, .pick)").forEach(addEdge);
-addEdges();
+eachList(addEdges);
 addEventListener("columns", addEdges);
 
 /**

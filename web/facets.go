@@ -118,7 +118,7 @@ func urlAfterClicks(r *http.Request, req *params.Request) string {
 		return ""
 	}
 
-	for _, name := range [...]string{"click", "min", "max", "q", "filter", "and", "before", "after", "damaged"} {
+	for _, name := range [...]string{"click", "min", "max", "typed", "was", "q", "filter", "and", "before", "after", "damaged"} {
 		values.Del(name)
 	}
 	switch {

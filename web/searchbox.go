@@ -18,6 +18,10 @@ import (
 
 // parseTyped parses a request whose q may be a text, and returns it with the filter that q stands for.
 func (s *Server) parseTyped(r *http.Request) (*http.Request, params.Request, error) {
+	if values := r.URL.Query(); values.Has("typed") && values.Has("click") {
+		return s.parseClicksAfterTyped(r, values)
+	}
+
 	req, err := s.params.ParseAnyFilter(r)
 	if err != nil || req.Q == "" {
 		return r, req, err
@@ -35,6 +39,27 @@ func (s *Server) parseTyped(r *http.Request) (*http.Request, params.Request, err
 	}
 
 	req.AlsoText = reading.AlsoText
+	return r, req, err
+}
+
+// parseClicksAfterTyped applies clicks to the filter that the box's input stands for. They come in one request if the
+// user ticks before the list of that input is shown.
+func (s *Server) parseClicksAfterTyped(r *http.Request, values url.Values) (*http.Request, params.Request, error) {
+	typed := maps.Clone(values)
+	typed.Del("click")
+	r = r.Clone(r.Context())
+	r.URL.RawQuery = typed.Encode()
+	r, req, err := s.parseTyped(r)
+	if err != nil {
+		return r, req, err
+	}
+
+	for _, name := range [...]string{"typed", "was", "filter", "and"} {
+		values.Del(name)
+	}
+	values.Set("q", req.Q)
+	r.URL.RawQuery = values.Encode()
+	req, err = s.params.ParseAnyFilter(r)
 	return r, req, err
 }
 
@@ -85,7 +110,7 @@ func readInput(ctx context.Context, req *params.Request, values url.Values) sear
 // Input with two readings keeps its URL, from which the page knows to offer the other.
 func urlOfFilter(r *http.Request, req *params.Request) string {
 	values := r.URL.Query()
-	if !values.Has("typed") || req.AlsoText {
+	if !values.Has("typed") || values.Has("click") || req.AlsoText {
 		return ""
 	}
 

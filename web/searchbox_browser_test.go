@@ -51,8 +51,8 @@ func dragAndCopy(t *testing.T, ctx context.Context, element string) {
 // pressEnter waits for the page that the form leads to.
 func pressEnter(t *testing.T, ctx context.Context) {
 	t.Helper()
-	doIn(t, ctx, chromedp.Evaluate[chromedp.Void]("window.isOld = true"), chromedp.KeyEvent(kb.Enter))
-	awaitPage(t, ctx, `!window.isOld && document.readyState`, "complete")
+	doIn(t, ctx, chromedp.Evaluate[chromedp.Void]("document.body.dataset.old = true"), chromedp.KeyEvent(kb.Enter))
+	awaitPage(t, ctx, `!document.body?.dataset.old && document.readyState`, "complete")
 }
 
 func TestBrowserTakesBackWhatThePageShows(t *testing.T) {

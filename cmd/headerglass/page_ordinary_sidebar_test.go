@@ -164,7 +164,7 @@ func TestEveryValueCanBeReached(t *testing.T) {
 			defer p.leave()
 			p.resize(1280)
 			submit := func(field, keys string) {
-				p.runScript("window.isOldPage = true")
+				p.runScript("document.body.dataset.old = true")
 				do(t, p.ctx, "type "+keys, browsertest.Click(field), browsertest.SendKeys(field, keys+kb.Enter))
 				p.awaitTrue("the next page is there", isSettled)
 			}
@@ -196,7 +196,7 @@ func TestEveryValueCanBeReached(t *testing.T) {
 		p.open("/?facet=tenant")
 		p.awaitTrue("the sidebar is ready", isSettled)
 
-		p.runScript(`window.isOldPage = true, document.querySelector("[data-name=region] > .has").focus()`)
+		p.runScript(`document.body.dataset.old = true, document.querySelector("[data-name=region] > .has").focus()`)
 		do(t, p.ctx, "open a name", chromedp.KeyEvent(kb.Enter))
 		p.awaitTrue("the name has the focus", isSettled+` && document.readyState === "complete" &&
 			document.activeElement.matches("[data-name=region].open > .has")`)

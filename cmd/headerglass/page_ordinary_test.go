@@ -301,7 +301,7 @@ func (p *newcomer) resize(width int64) {
 }
 
 // isSettled is true once the page's later scripts have run, if it has any.
-const isSettled = `!window.isOldPage && !!document.querySelector("html:not(.js) #keys, #keys[data-ready]")`
+const isSettled = `!document.body?.dataset.old && !!document.querySelector("html:not(.js) #keys, #keys[data-ready]")`
 
 func (p *newcomer) loadList() {
 	p.t.Helper()
@@ -312,14 +312,14 @@ func (p *newcomer) loadList() {
 // clickToLoad scrolls to the element of a script, clicks it by pointer, and waits for the next page.
 func (p *newcomer) clickToLoad(element string) {
 	p.t.Helper()
-	p.runScript(`window.isOldPage = true, ` + element + `.scrollIntoView({ block: "nearest" })`)
+	p.runScript(`document.body.dataset.old = true, ` + element + `.scrollIntoView({ block: "nearest" })`)
 	do(p.t, p.ctx, "click "+element, browsertest.ClickElement(element))
 	p.awaitTrue("the next page is there", isSettled)
 }
 
 func (p *newcomer) typeFilter(filter string) {
 	p.t.Helper()
-	p.runScript(`window.isOldPage = true, document.querySelector("#q").value = ""`)
+	p.runScript(`document.body.dataset.old = true, document.querySelector("#q").value = ""`)
 	do(p.t, p.ctx, "type "+filter, browsertest.Click("#q"), browsertest.SendKeys("#q", filter+kb.Enter))
 	p.awaitTrue("the next page is there", isSettled)
 }

@@ -120,7 +120,7 @@ function look() {
 function unrest() {
   const root = document.documentElement;
   if (document.readyState !== "complete") return "the page is loading";
-  return walk.leaving || $("#keys[data-waiting]") || walk.requests.size || root.hidden || "reload" in root.dataset ? "the page is about to change" : "";
+  return walk.leaving || "updating" in root.dataset || walk.requests.size || root.hidden || "reload" in root.dataset ? "the page is about to change" : "";
 }
 
 /** @returns {Promise<Finding>} */

@@ -9,7 +9,7 @@ async (explorerIsUp) => {
 
   if (document.readyState !== "complete") return "the page is loading";
   if (!$(".brand")) return explorerIsUp ? "this is not a page of the explorer" : "";
-  if (walk.leaving || $("#keys[data-waiting]") || walk.requests.size || root.hidden || "reload" in root.dataset) return "the page is about to change";
+  if (walk.leaving || "updating" in root.dataset || walk.requests.size || root.hidden || "reload" in root.dataset) return "the page is about to change";
   if (walk.errors.length) return `a script has failed: ${walk.errors}`;
 
   const box = $("#q");

@@ -1,0 +1,46 @@
+// @ts-check
+// One page shows many lists, so a script must not keep what it has read from the first. update.js sends these events
+// to the window, in this order:
+//
+//   listrequest  another list was asked for; the old one is still shown
+//   listcancel   it will not come
+//   beforelist   it has arrived; detail is its Document, which a listener may still change
+//   list         it is shown; detail is an Update
+import { root } from "./dom.js";
+
+/**
+ * @typedef {object} Update
+ * @property {boolean} returns the user has come by Back or Forward
+ */
+
+let shown = new AbortController();
+
+addEventListener("beforelist", () => {
+  shown.abort();
+  shown = new AbortController();
+});
+
+/** Whether another list was asked for and is not shown yet. */
+export const isUpdating = () => root.hasAttribute("data-updating");
+
+/**
+ * Calls start now, without an argument, and again for each list that replaces this one.
+ * @param {(update?: Update) => unknown} start
+ */
+export function eachList(start) {
+  addEventListener("list", (event) => start(/** @type {CustomEvent} */ (event).detail));
+  start();
+}
+
+/**
+ * Fetches something for the list that is shown. It throws an AbortError if another list has come meanwhile.
+ * @param {string | URL} url
+ * @param {RequestInit} [options]
+ */
+export async function fetchForList(url, options) {
+  const { signal } = shown;
+  const response = await fetch(url, { signal, ...options });
+  const text = await response.text();
+  signal.throwIfAborted();
+  return { response, text };
+}

@@ -1,0 +1,176 @@
+// @ts-check
+// Changes the list without loading a page: this fetches the server's page for the new URL, and swap.js shows it.
+// Only the latest request counts, and it carries every change since the list that is shown.
+import { combine } from "./combine.js";
+import { $, $$, root } from "./dom.js";
+import { hasSameShape, noteRequest, swap } from "./swap.js";
+
+/** Export and the actions take the messages of the list that is shown, which the user has just turned away from. */
+const takers = ".files, #choice .takes, :is(.bar, #cause, #inspector) :is([href*='/actions'], [action*='/actions']):not(#choice)";
+
+/** @type {URL | null} the list that is on its way */
+let wanted = null;
+/** @type {string[][]} the parameters of the sidebar's clicks that it has */
+let clicks = [];
+let request = new AbortController();
+let isLoading = false;
+
+/** Each entry of the history names its list, since opening a message adds entries too. */
+const newListName = () => String(Math.random());
+let listName = history.state?.list ?? newListName();
+const entry = () => ({ htmx: true, list: listName }); // htmx ignores Back to an entry without its mark
+
+/** Whether Back or Forward has led to an entry of a list other than the one that is shown. */
+export const isAtOtherList = () => (history.state?.list ?? listName) !== listName;
+
+/** @param {string} url */
+export function pushURL(url) {
+  history.pushState(entry(), "", url);
+  dispatchEvent(new Event("urlchange"));
+}
+
+/** @param {string} name @param {unknown} [detail] */
+const send = (name, detail) => dispatchEvent(new CustomEvent(name, { detail }));
+
+/** @param {boolean} isBusy */
+function setBusy(isBusy) {
+  root.toggleAttribute("data-updating", isBusy);
+  $("#list")?.setAttribute("aria-busy", String(isBusy));
+  for (const control of $$(takers)) control.inert = isBusy;
+}
+
+function finish() {
+  request.abort();
+  wanted = null;
+  clicks = [];
+  isLoading = false;
+  setBusy(false);
+}
+
+function cancel() {
+  if (!wanted) return;
+
+  finish();
+  send("listcancel");
+}
+
+/** @param {URL} url @param {boolean} returns */
+function load(url, returns) {
+  isLoading = true;
+  if (returns || url.href === location.href) location.reload();
+  else location.assign(url);
+}
+
+/**
+ * Gives a list that has arrived its entry in the history.
+ * @param {URL} url
+ * @param {boolean} returns
+ */
+function enter({ pathname, search, hash }, returns) {
+  const isSameURL = pathname + search === location.pathname + location.search;
+  listName = returns ? history.state.list : newListName();
+  history[returns || isSameURL ? "replaceState" : "pushState"](entry(), "", pathname + search + hash);
+}
+
+/** @type {Promise<unknown>} A click needs both its ends on one element, so no list is shown while a button is down. */
+let released = Promise.resolve();
+
+function awaitRelease() {
+  const longestPressMs = 2000; // a native menu swallows the release
+  const pressed = new AbortController();
+  released = new Promise((resolve) => {
+    const afterClick = () => setTimeout(resolve);
+    for (const type of ["pointerup", "pointercancel"]) addEventListener(type, afterClick, { capture: true, signal: pressed.signal });
+    setTimeout(resolve, longestPressMs);
+  }).then(() => pressed.abort());
+}
+
+/**
+ * @param {URL} url
+ * @param {Element | undefined} control
+ * @param {boolean} returns by Back or Forward, which has set the URL already
+ */
+async function fetchList(url, control, returns) {
+  request.abort();
+  request = new AbortController();
+  const { signal } = request;
+  wanted = url;
+  setBusy(true);
+  noteRequest(control);
+  send("listrequest", control);
+
+  let page;
+  try {
+    // The page's own URL may have a login, which fetch refuses.
+    const response = await fetch(location.origin + url.pathname + url.search, { headers: { Accept: "text/html" }, signal });
+    page = new DOMParser().parseFromString(await response.text(), "text/html");
+    await released;
+    signal.throwIfAborted();
+    if (!response.ok || !hasSameShape(page)) return load(url, returns);
+
+    enter(new URL(url.hash, response.url), returns); // Safari throws if that happens too often
+  } catch {
+    return signal.aborted || load(url, returns);
+  }
+
+  finish();
+  send("beforelist", page);
+  swap(page, returns);
+  send("list", { returns });
+}
+
+/**
+ * Shows the list of a URL that was made for the list that is shown. Changes that are still on their way are kept.
+ * @param {string | URL} href
+ * @param {Element} [control] the link or the form that was used
+ */
+export function showList(href, control) {
+  const url = new URL(href, location.href);
+  if (!$("#rows") || $("#q-error")) return location.assign(url); // the links of an invalid filter's page lack it
+
+  const replacesFilter = wanted && combine(url, wanted);
+  if (replacesFilter && !control?.closest("#keys, #inspector")) clicks = [];
+  if (replacesFilter) for (const [name, value] of clicks) url.searchParams.append(name, value);
+  fetchList(url, control, false);
+}
+
+/**
+ * Applies a click in the sidebar to the filter, after those that are on their way.
+ * @param {string[][]} parameters of the click
+ * @param {string} alone the URL for this click if it is the only one
+ * @param {Element} control
+ */
+export function showClick(parameters, alone, control) {
+  clicks.push(...parameters);
+  if (!wanted) return showList(alone, control);
+
+  const url = new URL(wanted);
+  url.hash = "";
+  for (const [name, value] of parameters) url.searchParams.append(name, value);
+  fetchList(url, control, false);
+}
+
+if ($("#rows")) {
+  const nameEntry = () => history.state?.list || history.replaceState(entry(), "");
+  nameEntry();
+
+  addEventListener("popstate", () => {
+    nameEntry(); // a link to a fragment adds an entry without a state
+    if (!isAtOtherList()) return cancel();
+
+    clicks = [];
+    fetchList(new URL(location.href), undefined, true);
+  });
+  document.addEventListener("htmx:before:history:update", (event) => {
+    event.preventDefault();
+    pushURL(/** @type {CustomEvent} */ (event).detail.history.path);
+  });
+
+  addEventListener("pointerdown", (event) => event.button || awaitRelease(), { capture: true });
+  // Enter in a row's checkbox submits this form, although its buttons are inert.
+  $("#choice")?.addEventListener("submit", (/** @type {Event} */ event) => wanted && event.preventDefault());
+
+  // Firefox fails a request when another page begins to load, and the fallback must not overrule that page.
+  addEventListener("beforeunload", () => (isLoading ? request.abort() : cancel()));
+  addEventListener("pageshow", (event) => event.persisted && isLoading && cancel());
+}
