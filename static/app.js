@@ -152,6 +152,7 @@ on("submit", "#save", (event, form) => {
   event.preventDefault();
   import("./views.js").then((module) => module.save(form));
 });
+on("focusin", ".among", () => import("./valuesearch.js"));
 const widths = () => import("./widths.js");
 on("keydown", ".rows thead a", (event, link) => {
   const by = event.shiftKey && { ArrowLeft: -16, ArrowRight: 16 }[event.key];
@@ -196,6 +197,7 @@ live.start();
 if ($("#rows")) {
   import("./columns.js");
   import("./exports.js");
+  import("./facets.js");
   import("./newtab.js");
 }
 if ($("#inspector")) import("./pagekeys.js");

@@ -119,7 +119,9 @@ function renew(names) {
 
 /** @param {string} html the content of #names, with new counts */
 export function recount(html) {
-  if (sidebar) renew(Object.assign($("#names").cloneNode(), { innerHTML: html }));
+  if (!sidebar || isUpdating()) return; // the counts would take back the ticks that are on their way
+
+  renew(Object.assign($("#names").cloneNode(), { innerHTML: html }));
 }
 
 function release() {
@@ -171,7 +173,6 @@ if (sidebar) {
     release();
   });
   sidebar.addEventListener("focusout", () => setTimeout(release));
-  sidebar.addEventListener("focusin", (event) => /** @type {Element} */ (event.target).closest(".among") && import("./valuesearch.js"));
 
   if (!location.hash) showOpenValues();
   eachList(() => sidebar.toggleAttribute("data-ready", true)); // tests wait for it

@@ -1,7 +1,6 @@
 // What is counted beside the list: names and values, looked through and moved through; the histogram and
 // its brush; the total. All of it is brought up to date.
 import { $, $$, on, put } from "./dom.js";
-import { recount } from "./facets.js";
 import { eachList, fetchForList, isUpdating } from "./listevents.js";
 import { showList } from "./update.js";
 
@@ -45,9 +44,9 @@ let brushing = false;
 
 /** Puts in place what was counted since the page was drawn. */
 export function summary(counted) {
-  if (isUpdating()) return; // the counts would take back the ticks that are on their way
+  if (isUpdating()) return; // these counts are of the list that is about to go
   if (!brushing) put("#chart", counted.chart);
-  if (counted.keys) recount(counted.keys);
+  if (counted.keys) import("./facets.js").then((module) => module.recount(counted.keys));
   const redrive = put("#total", counted.total) && $("#redrive-list");
   if (redrive) redrive.textContent = redrive.textContent.replace(/[\d,]+/, $("#total strong")?.textContent.trim());
 }

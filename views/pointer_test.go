@@ -3,6 +3,7 @@ package views
 import (
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/cdproto/input"
@@ -178,8 +179,10 @@ func TestNamesCanBePressedWhileDrawnAgain(t *testing.T) {
 	for _, scrolled := range []string{"0", "200"} {
 		b.wait(`(keys.scrollTop = ` + scrolled + `) === keys.scrollTop && ` + link + ` !== ""`)
 		seen := b.text(`(window.met = null,
-			new MutationObserver(() => window.met ??= ` + link + `).observe(names, {childList: true}), ` + link + `)`)
-		feed.send(map[string]any{"t": "status", "keys": b.text(`window.drawn ??= names.innerHTML`)})
+			new MutationObserver(() => window.met ??= ` + link + `).observe(names, {childList: true, subtree: true}), ` + link + `)`)
+		// Lines that are there already would be kept, so each gets another key.
+		lines := strings.ReplaceAll(b.text(`window.drawn ??= names.innerHTML`), `data-name="`, `data-name="`+scrolled)
+		feed.send(map[string]any{"t": "status", "keys": lines})
 		b.wait(`met !== null`)
 		if met := b.text(`met`); met != seen {
 			t.Errorf("scrolled by %s: the pointer meets %q, not %q", scrolled, met, seen)

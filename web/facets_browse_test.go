@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/views/address"
 )
 
 func sidebarLink(pairs ...string) string {
@@ -279,7 +280,7 @@ func TestNothingRedactedIsFoundOrCounted(t *testing.T) {
 	}
 }
 
-// The clicks that are made during a load must end where the same clicks do one page at a time.
+// The clicks that are made during a request must end where the same clicks do one page at a time.
 func TestQueuedClicksAgreeWithTheirLinks(t *testing.T) {
 	f := newFixture(t)
 	for n := range 12 {
@@ -315,6 +316,23 @@ func TestQueuedClicksAgreeWithTheirLinks(t *testing.T) {
 		queue += "&click=" + url.QueryEscape(verb+" "+line.condition)
 		if got := filterOf(f.get(queue).want(http.StatusSeeOther).Header.Get("Location")); got != filterOf(link) {
 			t.Fatalf("after %s %s: got %q, want %q", verb, line.condition, got, filterOf(link))
+		}
+	}
+}
+
+// A tick can come before the list of what was typed. It narrows the filter that the input stands for, and counts once.
+func TestAClickFollowsTheInputOfTheBox(t *testing.T) {
+	f := newFixture(t)
+	f.add(message{headers: encode.Table(func(e *encode.Encoder) { e.Str("tenant", "acme") })})
+	redirectOf := func(pairs ...string) url.Values {
+		to, _ := url.Parse(f.get(sidebarLink(pairs...)).want(http.StatusSeeOther).Header.Get("Location"))
+		return to.Query()
+	}
+
+	for typed, filter := range map[string]string{"": "", "tenant = acme": "tenant = acme", "card declined": "search('card declined')"} {
+		got := redirectOf("q", typed, "typed", address.TypedAny, "click", "toggle retries = 3")
+		if want := redirectOf("q", filter, "click", "toggle retries = 3"); got.Encode() != want.Encode() {
+			t.Errorf("after %q: got %v, want %v", typed, got, want)
 		}
 	}
 }

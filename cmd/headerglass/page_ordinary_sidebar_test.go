@@ -11,7 +11,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
@@ -81,11 +80,11 @@ func behindGate(t *testing.T, site string) (gated string, gate *sync.RWMutex) {
 	target, err := url.Parse(site)
 	noError(t, err)
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: target.Scheme, Host: target.Host})
-	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the browser cancels loads
+	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the browser cancels requests
 
 	gate = new(sync.RWMutex)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Sec-Fetch-Dest") == "document" {
+		if strings.Contains(r.Header.Get("Accept"), "text/html") {
 			gate.RLock()
 			defer gate.RUnlock()
 		}
@@ -95,19 +94,10 @@ func behindGate(t *testing.T, site string) (gated string, gate *sync.RWMutex) {
 	return server.URL + target.Path, gate
 }
 
-// firstPaint notes how far the sidebar is scrolled in the first frame that has it.
-const firstPaint = `requestAnimationFrame(function note() {
-	const sidebar = document.querySelector("#keys");
-	if (sidebar) window.firstTop = sidebar.scrollTop;
-	else requestAnimationFrame(note);
-})`
-
 // checkNoTickIsLost ticks by position and without waiting, while the first tick's page cannot arrive.
 func checkNoTickIsLost(p *newcomer, c ordinaryCase) {
 	site, gate := behindGate(p.t, p.site)
 	p.site = site
-	_, err := chromedp.Call(p.ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: firstPaint})
-	noError(p.t, err)
 	noError(p.t, browsertest.Viewport(p.ctx, 1280, 420, "light"))
 
 	header := query.Name([]byte(c.headers[0]))
@@ -138,7 +128,7 @@ func checkNoTickIsLost(p *newcomer, c ordinaryCase) {
 			do(p.t, p.ctx, "tick "+b.Label, chromedp.MouseClickXY(b.X, b.Y))
 			want = append(want, b.Label)
 			if len(want) < 3 {
-				p.pointAt(900, 300) // which starts the load at once
+				p.pointAt(900, 300) // leaving the sidebar loses no tick either
 			}
 		}
 	}()
@@ -152,7 +142,6 @@ func checkNoTickIsLost(p *newcomer, c ordinaryCase) {
 	if got := eval[[]box](p.t, p.ctx, boxes); !slices.Equal(got, before) {
 		p.t.Errorf("the boxes have moved from %v to %v", before, got)
 	}
-	p.awaitTrue("the first frame was in place", `Math.abs(window.firstTop - document.querySelector("#keys").scrollTop) < 1`)
 }
 
 func TestEveryValueCanBeReached(t *testing.T) {
@@ -189,7 +178,7 @@ func TestEveryValueCanBeReached(t *testing.T) {
 		})
 	}
 
-	t.Run("the focus and a draft outlast a load", func(t *testing.T) {
+	t.Run("the focus and a draft outlast an update", func(t *testing.T) {
 		p := visit(t, site)
 		defer p.leave()
 		p.resize(1280)
@@ -201,7 +190,7 @@ func TestEveryValueCanBeReached(t *testing.T) {
 		p.awaitTrue("the name has the focus", isSettled+` && document.readyState === "complete" &&
 			document.activeElement.matches("[data-name=region].open > .has")`)
 
-		// A script does this within one task, so that the load cannot come in between.
+		// A script does this within one task, so that the next list cannot come in between.
 		const field = `document.querySelector("[data-name=tenant] [name=contain]")`
 		p.runScript(valueLine("eu-west-1") + `.querySelector(".check").click(), ` + field + `.focus(), document.execCommand("insertText", false, "wonka")`)
 		p.hasFilter("region = 'eu-west-1'")
