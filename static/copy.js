@@ -1,6 +1,6 @@
 // @ts-check
 // Copies a value itself, not the escaped or truncated text that shows it.
-import { $, copy, count, tell } from "./dom.js";
+import { $, count, tell } from "./dom.js";
 
 /** An escape from \xa1 on stands for a byte that is no UTF-8, which a clipboard cannot hold. */
 const invalidByte = /^\\x(?!a0|ad)[a-f]/;
@@ -33,7 +33,43 @@ function textOf(node) {
 }
 
 /**
- * Returns a part of the open message that is not all on the page, or null after saying why not.
+ * Copies without navigator.clipboard, which only pages from this machine or over TLS have.
+ * @param {string} text
+ */
+function copiedByCommand(text) {
+  const focused = /** @type {HTMLElement | null} */ (document.activeElement);
+  const box = Object.assign(document.createElement("textarea"), { className: "vh", value: " " }); // Safari wants a selection
+  box.addEventListener("copy", (event) => {
+    event.preventDefault();
+    event.clipboardData?.setData("text/plain", text); // as the box's value, it would lose each \r
+  });
+  document.body.append(box);
+  box.select();
+  const isCopied = document.execCommand("copy");
+  box.remove();
+  focused?.focus({ preventScroll: true });
+  return isCopied;
+}
+
+/**
+ * Copies a text, and says how that went. Call it within the click or key press, as Safari allows no copy afterwards.
+ * @param {string | Promise<string>} text
+ * @param {string} what
+ */
+export async function copy(text, what) {
+  const write = async () => {
+    if (typeof text === "string" || !navigator.clipboard?.write) return navigator.clipboard.writeText(await text);
+    const blob = text.then((arrived) => new Blob([arrived], { type: "text/plain" }));
+    return Promise.all([blob, navigator.clipboard.write([new ClipboardItem({ "text/plain": blob })])]);
+  };
+  const failure = await write()
+    .then(() => "", async () => (copiedByCommand(await text) ? "" : "the browser did not allow it"))
+    .catch((error) => (error.cause === 410 ? "the message is no longer stored" : "headerglass did not send it"));
+  tell(failure ? `Not copied: ${failure}` : `${what} copied`);
+}
+
+/**
+ * Returns a part of the open message that is not all on the page.
  * @param {string} address
  */
 async function fetched(address) {
@@ -42,24 +78,30 @@ async function fetched(address) {
   const checksum = new URL($("#link")?.dataset.link ?? "", location.href).searchParams.get("f");
   if (checksum) url.searchParams.set("f", checksum);
 
-  const response = await fetch(url).catch(() => null);
-  if (response?.ok) return new TextDecoder("utf-8", { ignoreBOM: true }).decode(await response.arrayBuffer());
-
-  tell(response?.status === 410 ? "Not copied: the message is no longer stored" : "Not copied: headerglass did not send it");
-  return null;
+  if (!navigator.clipboard) {
+    // copiedByCommand cannot wait for a text, so the click waits.
+    const request = new XMLHttpRequest();
+    request.open("GET", url, false);
+    request.send();
+    if (request.status !== 200) throw new Error("not sent", { cause: request.status });
+    return request.responseText;
+  }
+  const response = await fetch(url);
+  if (!response.ok) throw new Error("not sent", { cause: response.status });
+  return new TextDecoder("utf-8", { ignoreBOM: true }).decode(await response.arrayBuffer());
 }
 
 /**
  * Copies what a Copy button stands for.
  * @param {HTMLElement} button
  */
-export async function copyPart(button) {
+export function copyPart(button) {
   const row = button.closest("tr");
   const shown = row
     ? row.querySelector(".whole > .v") ?? row.querySelector(".value > .v, .line > .v")
     : button.closest(".bodypane, .inside")?.querySelector(".content");
   const { url, what = "Value" } = button.dataset;
-  const text = url ? await fetched(url) : button.dataset.text ?? (shown ? textOf(shown) : null);
+  const text = url ? fetched(url) : button.dataset.text ?? (shown ? textOf(shown) : null);
 
   if (text !== null) copy(text, row?.matches(".dam") ? `${what} up to the damage` : what);
 }
@@ -71,16 +113,13 @@ export async function copyPart(button) {
  * @param {number} to the offset after the last one
  * @param {"hex" | "ascii" | "base64"} as
  */
-export async function copyBytes(shown, from, to, as) {
-  const hex = shown.length === 2 * (to - from) ? shown : (await fetched($("#hex").dataset.url))?.slice(2 * from, 2 * to);
-  if (hex === undefined) return;
-
-  const digits = hex.match(/../g) ?? [];
-  const characters = digits.map((pair) => String.fromCharCode(parseInt(pair, 16))).join("");
-  const text = {
-    hex: () => digits.join(" "),
-    ascii: () => characters.replace(/[^ -~]/g, "."),
-    base64: () => btoa(characters),
-  }[as]();
-  copy(text, `${count(digits.length, "byte")} as ${as === "ascii" ? "ASCII" : as}`);
+export function copyBytes(shown, from, to, as) {
+  const format = (/** @type {string} */ hex) => {
+    const digits = hex.match(/../g) ?? [];
+    const characters = digits.map((pair) => String.fromCharCode(parseInt(pair, 16))).join("");
+    if (as === "hex") return digits.join(" ");
+    return as === "ascii" ? characters.replace(/[^ -~]/g, ".") : btoa(characters);
+  };
+  const text = shown.length === 2 * (to - from) ? format(shown) : fetched($("#hex").dataset.url).then((all) => format(all.slice(2 * from, 2 * to)));
+  copy(text, `${count(to - from, "byte")} as ${as === "ascii" ? "ASCII" : as}`);
 }

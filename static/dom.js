@@ -66,21 +66,3 @@ export function remember(change) {
 
 export const num = (n) => n.toLocaleString("en");
 export const count = (n, noun) => `${num(n)} ${noun}${n === 1 ? "" : "s"}`;
-
-export async function copy(text, what) {
-  try {
-    await navigator.clipboard.writeText(text);
-  } catch {
-    // Only pages from this machine or over TLS have a clipboard of their own.
-    const focused = document.activeElement;
-    const box = document.createElement("textarea");
-    box.value = text;
-    box.className = "vh";
-    document.body.append(box);
-    box.select();
-    document.execCommand("copy");
-    box.remove();
-    focused?.focus({ preventScroll: true });
-  }
-  tell(`${what} copied`);
-}

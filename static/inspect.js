@@ -1,5 +1,6 @@
 // The inspector: the tree of headers and its bytes, each showing the place of the other.
-import { $, $$, copy, count, on, tell } from "./dom.js";
+import { copy, copyBytes as copyRange, copyPart } from "./copy.js";
+import { $, $$, count, on, tell } from "./dom.js";
 import { currentSection } from "./message-sections.js";
 
 let runs = []; // {o, e, parts: [element in the hex column, element in the ASCII column], role}
@@ -37,9 +38,24 @@ export function inspect() {
   const link = $("#link") && new URL($("#link").dataset.link, location);
   if (link?.pathname !== location.pathname) return;
   // The address that is passed on means this message and no other.
-  const url = new URL(location);
-  url.searchParams.set("f", link.searchParams.get("f"));
-  history.replaceState(history.state, "", url);
+  noteInURL("f", link.searchParams.get("f"));
+}
+
+const restMs = 300;
+const noting = {}; // a timer for each parameter
+let notedAt = 0;
+/** Sets a parameter of the URL. In a quick series only the last counts: Safari throws after 100 changes in 10 seconds. */
+function noteInURL(name, value) {
+  const { pathname } = location;
+  const write = () => {
+    const url = new URL(location);
+    url.searchParams.set(name, value);
+    if (url.pathname === pathname && url.href !== location.href) history.replaceState(history.state, "", url);
+  };
+  clearTimeout(noting[name]);
+  if (Date.now() - notedAt > restMs) write();
+  else noting[name] = setTimeout(write, restMs);
+  notedAt = Date.now();
 }
 
 export const isInspected = () => Boolean(article?.isConnected);
@@ -149,7 +165,7 @@ function chosenBytes() {
 }
 
 function copyBytes(as, [a, z] = chosenBytes()) {
-  import("./copy.js").then((module) => module.copyBytes(bytesOf(a, z), a, z + 1, as));
+  copyRange(bytesOf(a, z), a, z + 1, as);
 }
 
 // Draws the selection, where the browser can draw a range that is no element.
@@ -174,6 +190,7 @@ function select() {
 
 /** Takes the selection of bytes away, from the address too. */
 function unselect() {
+  clearTimeout(noting.b);
   anchor = null;
   select();
   for (const element of $$("#hex .mark")) element.classList.remove("mark");
@@ -294,11 +311,7 @@ function moveTo(byte, extend) {
   const range = anchor === null ? "" : `bytes ${a} to ${z}, `;
   select();
   say(`${range}offset ${cursor}, 0x${bytesOf(cursor, cursor)}, ${role(cursor)}`);
-  if (extend) {
-    const url = new URL(location);
-    url.searchParams.set("b", `${a}-${z}`);
-    history.replaceState(history.state, "", url);
-  }
+  if (extend) noteInURL("b", `${a}-${z}`);
 }
 
 function bytesOf(a, z) {
@@ -357,10 +370,6 @@ export function verb(name) {
   const link = $(`.rowtools .${name}`, chosen() || document.createElement("i"));
   link?.click();
   return Boolean(link);
-}
-
-function copyPart(button) {
-  import("./copy.js").then((module) => module.copyPart(button));
 }
 
 function copyValue(row) {
