@@ -20,7 +20,11 @@ func describe(name string) program {
 		conda := filepath.Join(os.Getenv("CONDA_PREFIX"), "/lib/rabbitmq/sbin", name)
 		return program{[]string{"/usr/lib/rabbitmq/bin/" + name, name, conda}, checkRabbitMQ}
 	case "pwsh":
-		return program{candidates: powerShells()}
+		return program{candidates: fromConda(name, PowerShellPrefix)}
+	case "geckodriver":
+		return program{candidates: fromConda(name, GeckodriverPrefix)}
+	case "firefox-esr":
+		return program{[]string{name, "firefox"}, rejectSnap}
 	case "epmd":
 		return program{candidates: withKegs(name, "erlang*")}
 	case "chromium":
