@@ -35,44 +35,63 @@ func (sum *summary) countFacets(ctx context.Context, req *params.Request, limit 
 		return nil
 	}
 
-	choices := query.ReadChoices(req.Q)
 	sum.facets = map[string]*listing.Facet{}
 	deadline := time.Now().Add(limit)
-	var operands []string
 
 	for i, name := range open {
-		operand, err := query.CompileOperand(name)
-		if wrong, ok := errors.AsType[*query.Error](err); ok {
-			sum.facets[name] = &listing.Facet{Facet: query.Facet{Operand: name}, Error: wrong}
-			continue
-		}
-		operands = append(operands, operand.String())
-
-		rest, err := restOf(req, choices.Cleared(operand.String()))
-		if err != nil {
-			return err
-		}
 		share := max(time.Until(deadline)/time.Duration(len(open)-i), limit/time.Duration(len(open)))
-		want := query.Browsing{Open: open}
-		if name == req.Among.Facet {
-			want.Search = strings.TrimSpace(req.Among.Text)
-			want.Top = req.Among.Top
-		}
-
-		counted, options, err := req.View.Browse(ctx, rest, operand, choices, want, share)
+		facet, err := countFacet(ctx, req, name, share)
 		if err != nil {
 			return err
 		}
-		sum.facets[name] = &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand, kit.Width)}
+		sum.facets[name] = facet
 	}
-
-	if filter := choices.Cleared(operands...); filter != choices.Cleared() {
-		return sum.listNames(ctx, req, filter, limit/2)
-	}
-	return nil
+	return sum.listNames(ctx, req, limit/2)
 }
 
-func (sum *summary) listNames(ctx context.Context, req *params.Request, filter string, limit time.Duration) error {
+// countFacet counts one open name. If no filter could have that name, the facet says why.
+func countFacet(ctx context.Context, req *params.Request, name string, limit time.Duration) (*listing.Facet, error) {
+	operand, err := query.CompileOperand(name)
+	if wrong, ok := errors.AsType[*query.Error](err); ok {
+		return &listing.Facet{Facet: query.Facet{Operand: name}, Error: wrong}, nil
+	}
+
+	choices := query.ReadChoices(req.Q)
+	rest, err := restOf(req, choices.Cleared(operand.String()))
+	if err != nil {
+		return nil, err
+	}
+	want := query.Browsing{Open: req.OpenFacets()}
+	if name == req.Among.Facet {
+		want.Search = strings.TrimSpace(req.Among.Text)
+		want.Top = req.Among.Top
+	}
+
+	counted, options, err := req.View.Browse(ctx, rest, operand, choices, want, limit)
+	if err != nil {
+		return nil, err
+	}
+	return &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand, kit.Width)}, nil
+}
+
+// listNames sets listed, if the filter chooses among the values of an open name.
+func (sum *summary) listNames(ctx context.Context, req *params.Request, limit time.Duration) error {
+	var operands []string
+	for _, name := range req.OpenFacets() {
+		if operand, err := query.CompileOperand(name); err == nil {
+			operands = append(operands, operand.String())
+		}
+	}
+	if len(operands) == 0 {
+		return nil
+	}
+
+	choices := query.ReadChoices(req.Q)
+	filter := choices.Cleared(operands...)
+	if filter == choices.Cleared() {
+		return nil
+	}
+
 	rest, err := restOf(req, filter)
 	if err != nil {
 		return err
@@ -98,16 +117,6 @@ func restOf(req *params.Request, filter string) (sources.Query, error) {
 		rest.Filter, _ = withoutLeft(req, rest.Filter)
 	}
 	return rest, err
-}
-
-// isComplete reports whether nothing that the live feed would send has timed out.
-func (sum *summary) isComplete() bool {
-	for _, f := range sum.facets {
-		if f.InPart() {
-			return false
-		}
-	}
-	return sum.Histogram.Complete
 }
 
 // urlAfterClicks returns the URL that has the resulting filter in place of clicks, or "" if r has none. A long filter

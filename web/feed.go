@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -151,6 +152,8 @@ func feedError(err error) error {
 type liveParts struct {
 	mu    sync.Mutex
 	pages map[feedKey]*livePage // guarded by mu
+
+	countsSlowly atomic.Bool // see liveCounts.busy
 }
 
 // feedKey is what a feed shows: sequence numbers mean nothing without their source.
@@ -180,7 +183,7 @@ type livePage struct {
 	mu     sync.Mutex
 	drawn  time.Time      // guarded by mu; zero before the first
 	keys   time.Time      // guarded by mu; when the panel of names was drawn
-	next   time.Time      // guarded by mu; when the counts are due again
+	counts liveCounts     // guarded by mu
 	status live.Fragments // guarded by mu
 	bytes  int64          // guarded by mu; of the status, as the share has them
 }
@@ -189,10 +192,6 @@ const (
 	liveFor = 900 * time.Millisecond // how long a drawing serves: feeds ask once a second
 	// hundreds of names: a browser has more to lay out than in the rows
 	keysEvery = 3 * time.Second
-	// Counting for one page takes at most a twentieth of the time of one core, and for all pages a
-	// quarter.
-	liveShare  = 20
-	liveShares = 4
 )
 
 // open is the page of what req asks for, for one more feed.
@@ -216,6 +215,8 @@ func (l *liveParts) open(s *Server, req params.Request, addr string, state feedS
 			req:   req,
 			links: s.links(&req),
 			share: s.budget.Open(budget.Feed, addr),
+
+			counts: liveCounts{count: countPart, now: s.cfg.Now, busy: &l.countsSlowly},
 		}
 		l.pages[key] = p
 	}
@@ -226,10 +227,16 @@ func (l *liveParts) open(s *Server, req params.Request, addr string, state feedS
 // close forgets the page with its last feed.
 func (l *liveParts) close(p *livePage) {
 	l.mu.Lock()
-	defer l.mu.Unlock()
-	if p.feeds--; p.feeds == 0 {
+	p.feeds--
+	isLast := p.feeds == 0
+	if isLast {
 		delete(l.pages, p.key)
 		p.share.Release()
+	}
+	l.mu.Unlock()
+
+	if isLast {
+		p.counts.stop() // no other feed can reach p any more
 	}
 }
 
@@ -273,33 +280,45 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		}
 		st.Keys = keys
 	}
-	if !now.Before(page.next) {
-		begin := s.cfg.Now()
-		sum, err := s.summarise(ctx, v, req, liveTime)
-		took := s.cfg.Now().Sub(begin)
-		page.next = now.Add(max(liveFor, liveShare*took, liveShares*took*time.Duration(s.parts.len())))
-		switch {
-		case errors.Is(err, budget.ErrBusy):
-		case err != nil:
-			return st, err
-		case !sum.isComplete():
-			// Not as much as the page has got already: it keeps that.
-		default:
-			p, err := drawParts(ctx, v, sum, req, links)
-			if err != nil {
-				return st, err
-			}
-			st.Chart, st.Total = p.Chart, p.Total
-			if partial && sum.Names.Complete {
-				if st.Keys, st.Facet, err = drawNames(ctx, sum, req, links); err != nil {
-					return st, err
-				}
-			}
-		}
+	req.View = v // that of a live feed has no messages
+	counted, err := page.counts.update(ctx, req, s.parts.len())
+	if err != nil {
+		return st, err
+	}
+	counted.hasSidebar = counted.hasSidebar && partial
+	if err := drawCounts(ctx, &st, counted, req, links); err != nil {
+		return st, err
 	}
 	st = page.afford(st)
 	page.status, page.drawn = st, now
 	return st, nil
+}
+
+// drawCounts replaces those fragments that have new counts.
+func drawCounts(ctx context.Context, st *live.Fragments, counted liveSummary, req params.Request, links address.Links) error {
+	if !counted.hasTotal {
+		return nil
+	}
+
+	p, err := drawParts(ctx, counted.kept, counted.summary, req, links)
+	if err != nil {
+		return err
+	}
+	if counted.hasChart {
+		st.Chart = p.Chart
+	}
+
+	st.Total = p.Total
+	if !counted.totalAsOf.IsZero() {
+		st.Total += " <span>" + listing.AsOf(counted.totalAsOf, links) + "</span>"
+	} else if !counted.matchesAsOf.IsZero() {
+		st.Total += " <span>chart and names " + listing.AsOf(counted.matchesAsOf, links) + "</span>"
+	}
+
+	if counted.hasSidebar {
+		st.Keys, st.Facet, err = drawNames(ctx, counted.summary, req, links)
+	}
+	return err
 }
 
 // afford takes what st is larger than the status before from the budget. Where that has too little,

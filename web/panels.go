@@ -34,17 +34,22 @@ const (
 func (s *Server) summarise(
 	ctx context.Context, v sources.View, req params.Request, limit time.Duration,
 ) (summary, error) {
-	var split *query.Operand
-	if req.Facet != "" {
-		split, _ = query.CompileOperand(req.Facet) // countFacets says what is wrong with it
-	}
-	counted, err := v.SplitSummary(ctx, req.Query, split, limit)
+	req.View = v
+	counted, err := countMatches(ctx, &req, true, limit)
 	sum := summary{Summary: counted}
 	if err == nil {
-		req.View = v // that of a live feed has no messages
 		err = sum.countFacets(ctx, &req, limit)
 	}
 	return sum, err
+}
+
+// countMatches counts the total, the names and the chart. If splits is set, the name that was opened last splits the bars.
+func countMatches(ctx context.Context, req *params.Request, splits bool, limit time.Duration) (sources.Summary, error) {
+	var split *query.Operand
+	if splits && req.Facet != "" {
+		split, _ = query.CompileOperand(req.Facet) // countFacet says what is wrong with it
+	}
+	return req.View.SplitSummary(ctx, req.Query, split, limit)
 }
 
 // summaryOfPage is the summary of a page with what was found. Where these are all that match, they
@@ -163,7 +168,7 @@ type parts struct {
 }
 
 func drawParts(
-	ctx context.Context, v sources.View, sum summary, req params.Request, links address.Links,
+	ctx context.Context, kept uint64, sum summary, req params.Request, links address.Links,
 ) (parts, error) {
 	chart := chart(sum, req)
 	var p parts
@@ -172,10 +177,10 @@ func drawParts(
 	p.Chart = buf.String()
 	buf.Reset()
 	if sum.Total != nil {
-		err = errors.Join(err, listing.TotalOf(*sum.Total, v.Kept(), links).Render(ctx, &buf))
+		err = errors.Join(err, listing.TotalOf(*sum.Total, kept, links).Render(ctx, &buf))
 		p.Total = buf.String()
 	} else {
-		p.Total = kit.Plural(v.Kept(), "message")
+		p.Total = kit.Plural(kept, "message")
 	}
 	return p, err
 }
@@ -208,7 +213,7 @@ func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	links := s.links(&req)
-	p, err := drawParts(r.Context(), v, sum, req, links)
+	p, err := drawParts(r.Context(), v.Kept(), sum, req, links)
 	if err != nil {
 		return err
 	}

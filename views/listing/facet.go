@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/a-h/templ"
 
@@ -21,6 +22,8 @@ type Facet struct {
 	Error *query.Error
 	// Kept is how many messages are stored. A count that has timed out has read only some.
 	Kept uint64
+	// AsOf is when the values were counted, if the counts are old. Otherwise it is zero.
+	AsOf time.Time
 	// Shorten returns the values as lines of a width show them, in characters. If it is nil, a line only cuts their ends.
 	Shorten func(values []string, width int) []string
 
@@ -29,6 +32,14 @@ type Facet struct {
 
 // InPart reports whether the time limit ended the count.
 func (f *Facet) InPart() bool { return f != nil && f.Error == nil && !f.Complete }
+
+// AsOf returns the notice for counts that were made at t, or "" if t is zero. It needs no escaping.
+func AsOf(t time.Time, links address.Links) string {
+	if t.IsZero() {
+		return ""
+	}
+	return "counted at " + t.In(links.State.Location()).Format(time.TimeOnly)
+}
 
 func (f *Facet) options(links address.Links) query.Options {
 	if f.Options != nil {
