@@ -100,6 +100,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	if err != nil {
 		return p, err
 	}
+	p.Links.State.Before = req.Before
 	s.showWindow(ctx, &p, &req, &w)
 	err = s.showSummary(ctx, &p, req, w.found)
 	if !s.cfg.NoExports {

@@ -37,6 +37,7 @@ func (f fitting) findWindow(ctx context.Context, req *params.Request, selected a
 	case atNewest && !selected.IsZero() && !contains(w.shown, selected):
 		req.Query.Under = req.View.Above(selected)
 		req.Before = req.CursorBelow(req.Query.Under)
+		f.links.State.Before = req.Before // or closing a message would leave these rows under the URL of the newest
 		return f.fetch(ctx, req)
 	case req.Query.Ascending && !req.Steps && len(w.found.Messages) < req.Query.Limit && !w.cut():
 		req.DropAfter()
