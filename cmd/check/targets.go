@@ -84,6 +84,7 @@ func timings() []figure {
 		{"BenchmarkSidebar/nested", "now/then", atMost, 2, "a table with an open field, likewise", paints},
 		{"BenchmarkSidebar/array", "now/then", atMost, 2, "the fields of an array of tables, likewise", paints},
 		{"BenchmarkSidebar/nested-array", "now/then", atMost, 2, "an array of tables with an open field, likewise", paints},
+		{"BenchmarkTick", "tick/load", atMost, 1.25, "a tick in the sidebar, time over a load of its page", units("tick-ms", "load-ms")},
 		{opening + "json-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of JSON, time over release 694f3ea's", paints},
 		{opening + "text-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of text, time over release 694f3ea's", paints},
 		{opening + "binary-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of bytes, time over release 694f3ea's", paints},

@@ -31,7 +31,24 @@ var (
 // After any click, key, Back or restart, the box, the URL, the list and the opened message agree.
 func TestRandomWalkFindsNoContradiction(t *testing.T) {
 	testtier.Journey(t)
-	for seed := *walkSeed; seed < *walkSeed+*walkSeeds; seed++ {
+	walkThroughDemos(t, *walkSeed, *walkSeeds)
+}
+
+// In a queue that stands still, the total and the rows must also be exactly those of a fresh load.
+func TestNodeRandomWalkEqualsAFreshLoad(t *testing.T) {
+	testtier.Journey(t)
+	walkThroughStillQueue(t, *walkSeed, *walkSeeds)
+}
+
+func TestNodeMoreRandomWalks(t *testing.T) {
+	testtier.Exhaustive(t)
+	const first, seeds = 2, 5
+	walkThroughDemos(t, first, seeds)
+	walkThroughStillQueue(t, first, seeds)
+}
+
+func walkThroughDemos(t *testing.T, first, seeds uint64) {
+	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint("demo ", seed), func(t *testing.T) {
 			x := startRestartable(t, "demo", "--rate", "20")
 			newWalk(t, x, seed).run(*walkSteps)
@@ -44,6 +61,23 @@ func TestRandomWalkFindsNoContradiction(t *testing.T) {
 	}
 }
 
+func walkThroughStillQueue(t *testing.T, first, seeds uint64) {
+	_, args := startFailedOrders(t)
+	for seed := first; seed < first+seeds; seed++ {
+		t.Run(fmt.Sprint("still queue ", seed), func(t *testing.T) {
+			x := startRestartable(t, args...)
+			awaitRead(t, x.site, failedOrders)
+			w := newWalk(t, x, seed)
+			w.standsStill = true
+			if seed%3 != 0 {
+				w.resize(wideWindow)
+			}
+			w.open(tenantsOpen + "&facet=i")
+			w.run(*walkSteps)
+		})
+	}
+}
+
 // randomWalk uses the page at random. The seed decides the steps, as far as the same messages have arrived.
 type randomWalk struct {
 	*newcomer
@@ -51,6 +85,8 @@ type randomWalk struct {
 	seed     uint64
 	random   *rand.Rand
 	taken    []string
+
+	standsStill bool // no message arrives or leaves
 }
 
 func newWalk(t *testing.T, x *restartable, seed uint64) *randomWalk {
@@ -80,13 +116,15 @@ func (w *randomWalk) run(steps int) {
 	w.awaitAgreement()
 	for i := 0; i < steps; {
 		var did string
-		switch i % period {
-		case outageBegins:
+		switch {
+		case w.standsStill: // after a restart, its messages would arrive again
+			did = w.anySteps()
+		case i%period == outageBegins:
 			did = w.stopExplorer()
-		case outageEnds:
+		case i%period == outageEnds:
 			did = w.startExplorer()
 		default:
-			did = w.anyStep()
+			did = w.anySteps()
 		}
 		if did == "" {
 			continue
@@ -113,6 +151,55 @@ func (w *randomWalk) startExplorer() string {
 		w.leaveBy("location.reload()")
 	}
 	return "start the explorer"
+}
+
+// anySteps takes one step, or changes the list several times without waiting.
+func (w *randomWalk) anySteps() string {
+	switch n := w.random.IntN(100); {
+	case n < 50 || !w.isUp():
+		return w.anyStep()
+	case n < 75:
+		return w.changeList()
+	}
+
+	// A server on loopback would mostly respond before the next step.
+	isSlow := w.random.IntN(3) > 0
+	if isSlow {
+		until(w.t, w.ctx, "hold the lists", "walk.hold()")
+		defer until(w.t, w.ctx, "release the lists", "walk.release()")
+	}
+
+	var steps []string
+	for range 2 + w.random.IntN(4) {
+		if did := w.changeList(); did != "" {
+			steps = append(steps, did)
+		}
+	}
+	if len(steps) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("without waiting (slow: %t): %s", isSlow, strings.Join(steps, "; "))
+}
+
+// changeList uses a control that updates the list in place, or a row.
+func (w *randomWalk) changeList() string {
+	const rangeField = "#names .between input[type=text]"
+	selector := pickOne(w.random, []string{
+		"#names .check", "#names .check", "#names .check", "#names [data-is] > .has", "#names .not", "#names .clear", rangeField,
+		"#names [aria-expanded=false]", "#names [aria-expanded]", ".rows thead a[href*='sort=']", ".pager a",
+		"#rows [data-seq] .time", "#rows .pick", "#close", "#q-clear",
+	})
+
+	// The pager and most names are out of sight.
+	until(w.t, w.ctx, "scroll", fmt.Sprintf(`((all) => (all[Math.floor(all.length * %f)]?.scrollIntoView({ block: "nearest" }), true))(
+		document.querySelectorAll(%q))`, w.random.Float64()*0.999, selector))
+	did := w.clickAny(selector)
+	if did == "" || selector != rangeField {
+		return did
+	}
+
+	w.press("a", "selectAll")
+	return did + ", " + w.pressKeys(fmt.Sprint(w.random.IntN(300), kb.Enter))
 }
 
 // anyStep returns what it did, or "" if the page does not offer what was drawn.
@@ -149,14 +236,14 @@ func pickOne(random *rand.Rand, among []string) string { return among[random.Int
 
 // clickAny clicks one of the matching elements that can be seen. Downloads would not change the page.
 func (w *randomWalk) clickAny(selector string) string {
-	target := eval[struct {
+	target := awaited[struct {
 		X, Y float64
 		Text string
-	}](w.t, w.ctx, fmt.Sprintf(`(() => {
+	}](w.t, w.ctx, "a page", fmt.Sprintf(`(() => {
 		const seen = [...document.querySelectorAll(%q)].flatMap((e) => {
 			const box = e.getBoundingClientRect();
 			const [x, y] = [box.x + Math.min(box.width / 2, 60), box.y + box.height / 2];
-			const isShown = box.width && !e.download && e.contains(document.elementFromPoint(x, y));
+			const isShown = box.width && !e.download && (e.closest("li:has(> .not)") ?? e).contains(document.elementFromPoint(x, y));
 			return isShown ? [{x, y, text: (e.innerText || e.ariaLabel || e.title || e.id || "?").slice(0, 40)}] : [];
 		});
 		return seen[Math.floor(seen.length * %f)] || {};
@@ -217,17 +304,22 @@ func (w *randomWalk) typeInBox() string {
 	return "in the box, " + w.pressKeys(text+ending)
 }
 
-// awaitAgreement fails if the page has not come to rest in agreement in time.
 func (w *randomWalk) awaitAgreement() {
 	w.t.Helper()
+	w.awaitNoContradiction(fmt.Sprint("walk-", w.seed), w.isUp(), w.standsStill)
+}
+
+// awaitNoContradiction fails if a page with watchScript has not come to rest in agreement in time.
+func (p *newcomer) awaitNoContradiction(picture string, isUp, standsStill bool) {
+	p.t.Helper()
 	tick := time.NewTicker(30 * time.Millisecond)
 	defer tick.Stop()
 	deadline := time.After(45 * time.Second) // a feed may wait for 30 s before it connects again
 
-	check := fmt.Sprintf("(%s)(%t)", contradictionScript, w.isUp())
+	check := fmt.Sprintf("(%s)(%t, %t)", contradictionScript, isUp, standsStill)
 	for {
 		// An error means that the page was left meanwhile.
-		found, err := chromedp.Run(w.ctx, chromedp.Evaluate[string](check, chromedp.EvalAwaitPromise))
+		found, err := chromedp.Run(p.ctx, chromedp.Evaluate[string](check, chromedp.EvalAwaitPromise))
 		if err == nil && found == "" {
 			return
 		}
@@ -235,8 +327,8 @@ func (w *randomWalk) awaitAgreement() {
 		select {
 		case <-tick.C:
 		case <-deadline:
-			w.picture(fmt.Sprint("walk-", w.seed))
-			w.t.Fatalf("at %s: %s (%v)", eval[string](w.t, w.ctx, "location.href"), found, err)
+			p.picture(picture)
+			p.t.Fatalf("at %s: %s (%v)", eval[string](p.t, p.ctx, "location.href"), found, err)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 // Returns how the box, the URL, the list and the opened message contradict each other, or "" if they agree.
 // While the explorer is up, the page is also compared with the one that its URL gives.
-async (explorerIsUp) => {
+// If no message arrives or leaves, that includes the total and every row.
+async (explorerIsUp, standsStill) => {
   const $ = (selector, page = document) => page.querySelector(selector);
   const $$ = (selector, page = document) => [...page.querySelectorAll(selector)];
   const parameter = (url, name) => new URL(url, location).searchParams.getAll(name).join();
@@ -35,6 +36,32 @@ async (explorerIsUp) => {
       (listed && $("#rows [data-seq] a") && differ("the rows' filter", parameter($("#rows [data-seq] a").href, "q"), parameter(feed.dataset.page, "q")));
   }
 
+  // The automatic columns select no message. The Export menu adds the chosen rows and what it has found out about the bodies.
+  function targetOf(control) {
+    const url = new URL(control.getAttribute("href") ?? control.getAttribute("action"), location);
+    for (const name of ["layout", "shown", "cut"]) url.searchParams.delete(name);
+    if ("choosing" in root.dataset && control.closest(".files")) url.searchParams.delete("and");
+    url.searchParams.sort();
+    const fields = $$("input[type=hidden]", control).map((field) => `${field.name}=${field.value}`);
+    return [url.pathname + url.search, ...fields].join(" ");
+  }
+
+  function withItsList(fresh, same) {
+    const takers = ".files li a, :is(.bar, #cause) :is([href*='/actions'], [action*='/actions'])";
+    const lines = (page) => $$("#names [data-is]:not(.gone)", page);
+    const isInBoth = (line) => [document, fresh].every((page) => lines(page).some((other) => other.dataset.is === line.dataset.is));
+    const ticks = (page) => lines(page).filter((line) => $("[aria-checked=true]", line) && (standsStill || isInBoth(line)));
+
+    return same("the number of exports and actions", (page) => $$(takers, page).length) ||
+      $$(takers).map((_, i) => same("the target of an export or action", (page) => targetOf($$(takers, page)[i]))).find(Boolean) ||
+      differ("the number of disabled controls", $$("[inert]").length, 0) ||
+      same("the ticks", (page) => ticks(page).map((line) => line.dataset.is).sort().join()) ||
+      (standsStill && (
+        same("the open names", (page) => $$("#names .open", page).map((line) => line.dataset.name).sort().join()) ||
+        same("the total", (page) => $("#total", page)?.textContent.replace(/\s+/g, " ").trim()) ||
+        same("the rows", (page) => $$("#rows [data-seq]", page).map((row) => row.dataset.seq).join())));
+  }
+
   async function withItsURL() {
     const response = await fetch(location.href, { headers: { Accept: "text/html" } });
     const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
@@ -51,6 +78,7 @@ async (explorerIsUp) => {
       same("the box", (page) => $("#q", page).defaultValue) ||
       same("the list's source", (page) => list(page).pathname) ||
       ["q", "cols", "sort", "cause", "to"].map((name) => same(`the list's ${name}`, (page) => parameter(list(page), name))).join("") ||
+      (isCurrent && $("#rows") && withItsList(fresh, same)) ||
       same("the message", (page) => $("#link", page)?.dataset.link) ||
       same("the tab", (page) => $("#inspector article", page)?.dataset.shows) ||
       same("the first header", (page) => $("#tree [data-path]", page)?.dataset.path) ||

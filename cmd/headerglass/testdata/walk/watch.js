@@ -7,3 +7,17 @@ addEventListener("error", (event) => walk.errors.push(event.message));
 addEventListener("unhandledrejection", ({ reason }) => {
   if (!/Failed to fetch|aborted/i.test(reason)) walk.errors.push(String(reason?.stack || reason));
 });
+
+// Between hold and release, the server seems slow to respond with a list.
+{
+  const original = fetch;
+  let held = Promise.withResolvers();
+  held.resolve();
+  walk.hold = () => Boolean((held = Promise.withResolvers()));
+  walk.release = () => held.resolve() ?? true;
+  window.fetch = async (url, options) => {
+    const response = await original(url, options);
+    if (options?.headers?.Accept === "text/html") await held.promise;
+    return response;
+  };
+}
