@@ -54,10 +54,13 @@ function cancel() {
   send("listcancel");
 }
 
-/** @param {URL} url @param {boolean} returns */
-function load(url, returns) {
+/** @param {URL} url */
+const isHere = (url) => url.pathname + url.search === location.pathname + location.search;
+
+/** @param {URL} url */
+function load(url) {
   isLoading = true;
-  if (returns || url.href === location.href) location.reload();
+  if (isHere(url)) location.reload(); // assign would only scroll to a fragment
   else location.assign(url);
 }
 
@@ -66,10 +69,9 @@ function load(url, returns) {
  * @param {URL} url
  * @param {boolean} returns
  */
-function enter({ pathname, search, hash }, returns) {
-  const isSameURL = pathname + search === location.pathname + location.search;
+function enter(url, returns) {
   listName = returns ? history.state.list : newListName();
-  history[returns || isSameURL ? "replaceState" : "pushState"](entry(), "", pathname + search + hash);
+  history[returns || isHere(url) ? "replaceState" : "pushState"](entry(), "", url.pathname + url.search + url.hash);
 }
 
 /** @type {Promise<unknown>} A click needs both its ends on one element, so no list is shown while a button is down. */
@@ -106,11 +108,11 @@ async function fetchList(url, control, returns) {
     page = new DOMParser().parseFromString(await response.text(), "text/html");
     await released;
     signal.throwIfAborted();
-    if (!response.ok || !hasSameShape(page)) return load(url, returns);
+    if (!response.ok || !hasSameShape(page)) return load(url);
 
     enter(new URL(url.hash, response.url), returns); // Safari throws if that happens too often
   } catch {
-    return signal.aborted || load(url, returns);
+    return signal.aborted || load(url);
   }
 
   finish();
