@@ -57,7 +57,8 @@ export function noteRequest(control) {
  */
 function settleFields(before, returns) {
   for (const [field, { text, applied }] of before) {
-    const isSpent = returns || submitted.has(field.form) || text === applied || field.defaultValue !== applied;
+    const isUsed = submitted.has(field.form) || field.id === "find"; // which has led to the name that was clicked
+    const isSpent = returns || isUsed || text === applied || field.defaultValue !== applied;
     const wanted = isSpent && !typed.has(field) ? field.defaultValue : text;
     if (field.value !== wanted) field.value = wanted;
   }

@@ -41,13 +41,17 @@ async (explorerIsUp, standsStill) => {
     const url = new URL(control.getAttribute("href") ?? control.getAttribute("action"), location);
     for (const name of ["layout", "shown", "cut"]) url.searchParams.delete(name);
     if ("choosing" in root.dataset && control.closest(".files")) url.searchParams.delete("and");
+    if (!parameter(url, "from") && !parameter(url, "to")) url.searchParams.delete("time"); // the first arrivals choose the clock
     url.searchParams.sort();
     const fields = $$("input[type=hidden]", control).map((field) => `${field.name}=${field.value}`);
     return [url.pathname + url.search, ...fields].join(" ");
   }
 
   function withItsList(fresh, same) {
-    const takers = ".files li a, :is(.bar, #cause) :is([href*='/actions'], [action*='/actions'])";
+    // A page that was loaded before its first messages offers Redrive, although they turn out to be healthy.
+    const isEarly = $("[data-healthy]", fresh) && !walk.updates;
+    const offered = isEarly ? ":not(#redrive-list, :has(#redrive-list))" : "";
+    const takers = `.files li a, :is(.bar, #cause) :is([href*='/actions'], [action*='/actions'])${offered}`;
     const lines = (page) => $$("#names [data-is]:not(.gone)", page);
     const isInBoth = (line) => [document, fresh].every((page) => lines(page).some((other) => other.dataset.is === line.dataset.is));
     const ticks = (page) => lines(page).filter((line) => $("[aria-checked=true]", line) && (standsStill || isInBoth(line)));

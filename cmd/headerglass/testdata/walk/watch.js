@@ -1,8 +1,9 @@
 // Runs before each page of a random walk, and notes what the page has begun and not finished.
-window.walk = { leaving: false, requests: new Set(), errors: [] };
+window.walk = { leaving: false, updates: 0, requests: new Set(), errors: [] };
 navigation.addEventListener("navigate", (event) => (walk.leaving ||= !event.destination.sameDocument && event.downloadRequest === null));
 document.addEventListener("htmx:before:request", (event) => walk.requests.add(event.detail.ctx));
 document.addEventListener("htmx:finally:request", (event) => walk.requests.delete(event.detail.ctx));
+addEventListener("list", () => walk.updates++);
 addEventListener("error", (event) => walk.errors.push(event.message));
 addEventListener("unhandledrejection", ({ reason }) => {
   if (!/Failed to fetch|aborted/i.test(reason)) walk.errors.push(String(reason?.stack || reason));
