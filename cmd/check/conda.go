@@ -31,16 +31,25 @@ func installRabbitMQ42(ctx context.Context, out io.Writer) error {
 
 // installPowerShell installs PowerShell likewise, unless the system has it. Debian has no package of it.
 func installPowerShell(ctx context.Context, out io.Writer) error {
-	if powerShellTool().found() {
-		_, _ = fmt.Fprintln(out, "PowerShell: here")
+	return installUnlessFound(ctx, out, powerShellTool(), programs.PowerShellRelease, programs.PowerShellPrefix)
+}
+
+// installGeckodriver does the same for Firefox's WebDriver server.
+func installGeckodriver(ctx context.Context, out io.Writer) error {
+	return installUnlessFound(ctx, out, geckodriverTool(), programs.GeckodriverRelease, programs.GeckodriverPrefix)
+}
+
+func installUnlessFound(ctx context.Context, out io.Writer, t tool, release string, prefixOf func() (string, error)) error {
+	if t.found() {
+		fmt.Fprintln(out, t.pkg+": here")
 		return nil
 	}
 
-	prefix, err := programs.PowerShellPrefix()
+	prefix, err := prefixOf()
 	if err != nil {
 		return err
 	}
-	return installFromConda(ctx, out, "PowerShell", prefix, "powershell="+programs.PowerShellRelease)
+	return installFromConda(ctx, out, t.pkg, prefix, t.pkg+"="+release)
 }
 
 // golangciLint is the release of the linter. conda-forge has it ready, and building it would take minutes of the gate.
@@ -60,6 +69,10 @@ func installGoLinter(ctx context.Context, out io.Writer) (string, error) {
 
 func powerShellTool() tool {
 	return tool{"powershell", []string{"pwsh"}, "the test that reads offered commands in PowerShell"}
+}
+
+func geckodriverTool() tool {
+	return tool{"geckodriver", []string{"geckodriver"}, "the journey in every engine, in Firefox"}
 }
 
 func installFromConda(ctx context.Context, out io.Writer, name, prefix, spec string) error {

@@ -23,6 +23,7 @@ func TestGate_RequiresTheBrokerAndTheBrowser(t *testing.T) {
 	for need, want := range map[string]bool{
 		"exhaustive": true, "versions": true, "nginx": true, "pwsh": true,
 		"broker": false, "rabbitmq-server": false, "browser": false, "chromium": false,
+		"chromedriver": false, "firefox-esr": false, "geckodriver": false, "WebKitWebDriver": false, "Xvfb": false,
 	} {
 		if got := slices.Contains(without, need); got != want {
 			t.Errorf("the tests that need %s are left out: %t, want %t", need, got, want)
@@ -30,6 +31,16 @@ func TestGate_RequiresTheBrokerAndTheBrowser(t *testing.T) {
 	}
 	if !(options{gate: true}).strict() {
 		t.Error("the gate passes without a program that it cannot install")
+	}
+}
+
+func TestGate_InstallsEveryEngine(t *testing.T) {
+	for _, o := range []options{{gate: true}, {all: true}} {
+		for _, want := range []string{"chromium-driver", "firefox-esr", "webkit2gtk-driver", "xvfb"} {
+			if !slices.ContainsFunc(o.tools(), func(t tool) bool { return t.pkg == want }) {
+				t.Errorf("%v installs %v, want %s too", o.tier(), o.tools(), want)
+			}
+		}
 	}
 }
 

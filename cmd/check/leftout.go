@@ -51,7 +51,10 @@ func (t tool) howToGet(goos string) string {
 	if t.pkg == powerShellTool().pkg {
 		return "PowerShell 7.3 or later on PATH; -all installs it from conda-forge"
 	}
-	if goos != "darwin" {
+	if t.pkg == geckodriverTool().pkg {
+		return "geckodriver on PATH; -gate installs it from conda-forge"
+	}
+	if goos != "darwin" || slices.ContainsFunc(engineTools(), func(e tool) bool { return e.pkg == t.pkg }) {
 		advice := "the package " + t.pkg + " of Debian, or your system's equivalent"
 		if t.pkg == "chromium" {
 			advice += "; on Ubuntu, Google Chrome's .deb; or set HEADERGLASS_CHROMIUM"

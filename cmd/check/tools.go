@@ -30,8 +30,18 @@ func journeyTools() []tool {
 	}
 }
 
+// engineTools let the gate use the page in every engine of browsers. Firefox's driver comes from conda-forge.
+func engineTools() []tool {
+	return []tool{
+		{"chromium-driver", []string{"chromedriver"}, "the journey in every engine, in Chromium"},
+		{"firefox-esr", []string{"firefox-esr"}, "the journey in every engine, in Firefox"},
+		{"webkit2gtk-driver", []string{"WebKitWebDriver"}, "the journey in every engine, in WebKit"},
+		{"xvfb", []string{"Xvfb"}, "the journey in every engine"},
+	}
+}
+
 func testTools() []tool {
-	return append(journeyTools(), furtherTools()...)
+	return slices.Concat(journeyTools(), engineTools(), furtherTools())
 }
 
 // furtherTools are those whose tests only -all runs.
@@ -65,6 +75,9 @@ func (o options) tools() []tool {
 	}
 	if o.quick {
 		return nil
+	}
+	if o.gate {
+		return append(journeyTools(), engineTools()...)
 	}
 	return journeyTools()
 }
@@ -112,11 +125,11 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		out = &shared{to: out}
 		downloading.Go(func() { downloadErr = o.downloadForBackground(ctx, out) })
 		if o.gate {
-			err = installRabbitMQ42(ctx, out)
+			err = errors.Join(installRabbitMQ42(ctx, out), installGeckodriver(ctx, out))
 		}
 		if o.everyBroker() {
 			err = errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),
-				installPowerShell(ctx, out))
+				installPowerShell(ctx, out), installGeckodriver(ctx, out))
 		}
 		downloading.Wait()
 		return errors.Join(err, downloadErr)

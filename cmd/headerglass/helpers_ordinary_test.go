@@ -81,11 +81,13 @@ type ordinaryMessage struct {
 	headers, properties map[string]any
 }
 
-func (m ordinaryMessage) store(w *archive.Writer, at time.Time) {
+func (m ordinaryMessage) contentHeader() []byte {
 	headers := wire.Property{Name: "headers", Raw: encode.Table(func(e *encode.Encoder) { encodeFields(e, m.headers) })}
-	size := uint64(len(m.body))
-	header := wire.AppendContentHeaderPayload(nil, size, append(encode.Properties(m.properties), headers)...)
+	return wire.AppendContentHeaderPayload(nil, uint64(len(m.body)), append(encode.Properties(m.properties), headers)...)
+}
 
+func (m ordinaryMessage) store(w *archive.Writer, at time.Time) {
+	header, size := m.contentHeader(), uint64(len(m.body))
 	w.Begin(&wire.Delivery{Method: wire.Deliver, Exchange: []byte(m.exchange), RoutingKey: []byte(m.key), Header: header, BodySize: size}, at)
 	w.Body([]byte(m.body))
 	w.Commit()
