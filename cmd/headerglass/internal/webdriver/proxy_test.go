@@ -1,0 +1,57 @@
+package webdriver
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/eventually"
+)
+
+// faultySite has a page with every kind of error.
+func faultySite() http.Handler {
+	const page = `<!doctype html><html><head><script src="/faulty.js"></script><script src="/missing.js"></script></head>
+		<body><script>inline</script></body></html>`
+	const script = `console.error("logged"); Promise.reject(new Error("rejected")); throw new Error("thrown");`
+
+	mux := http.NewServeMux()
+	mux.HandleFunc("/{$}", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Security-Policy", "script-src 'self'")
+		_, _ = io.WriteString(w, page)
+	})
+	mux.HandleFunc("/faulty.js", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/javascript")
+		_, _ = io.WriteString(w, script)
+	})
+	return mux
+}
+
+func TestRecordErrors(t *testing.T) {
+	testtier.Long(t)
+
+	for _, engine := range []Engine{Chromium, Firefox, WebKit} {
+		t.Run(string(engine), func(t *testing.T) {
+			b := Start(t, engine)
+			site := httptest.NewServer(faultySite())
+			defer site.Close()
+			address, err := url.Parse(site.URL)
+			must(t, err)
+			proxy := httptest.NewServer(RecordErrors(address))
+			defer proxy.Close()
+
+			b.Open(proxy.URL)
+			var all strings.Builder
+			recorded := func() string {
+				all.WriteString(b.takeErrors())
+				return all.String()
+			}
+			for _, want := range []string{"logged", "rejected", "thrown", "missing.js", "script-src"} {
+				eventually.Contains(t, hangTimeout, "the error is recorded", recorded, want)
+			}
+		})
+	}
+}
