@@ -23,6 +23,15 @@ let measured = newest();
 /** @param {Element} head */
 const lettersOf = (head) => lettersPerStep * Number(head.className.match(/\bw(\d+)/)?.[1] ?? bodySteps);
 
+/**
+ * Leaves out the start and the end that a cell shows only if it has room to spare.
+ * @param {Element | null} cell
+ */
+function textOf(cell) {
+  const parts = [...(cell?.querySelector("bdi")?.childNodes ?? [])];
+  return parts.map((part) => (["I", "U"].includes(part.nodeName) ? "" : part.textContent)).join("");
+}
+
 function newest() {
   return $("[data-seq]", rows)?.dataset.seq;
 }
@@ -38,8 +47,8 @@ function looks(page) {
    * @param {number} column
    */
   const visible = (cell, column) => {
-    const text = cell.querySelector("time")?.dateTime ?? cell.textContent ?? "";
-    return cell.querySelector(".tail") ? text.slice(-widths[column]) : text.slice(0, widths[column]);
+    const text = cell.querySelector("time")?.dateTime ?? textOf(cell);
+    return cell.querySelector(".tail:not(.start)") ? text.slice(-widths[column]) : text.slice(0, widths[column]);
   };
 
   return new Map($$("#rows [data-seq]", page).map((row) => [row.dataset.seq, $$(".col:not(.spare)", row).map(visible).join("\n")]));
@@ -53,7 +62,7 @@ export function cutArrived() {
   measured = newest();
 
   return $$(".rows th.col:not(.text)").some((head) => arrivals.some((row) => {
-    const letters = $("bdi", row.cells[head.cellIndex])?.textContent.length;
+    const letters = textOf(row.cells[head.cellIndex]).length;
     return letters > lettersOf(head) && letters <= shortValue;
   }));
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/listing"
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/listwidth"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
@@ -58,15 +58,6 @@ func headingSteps(path string) int {
 	return p.List.Columns[0].Width
 }
 
-// frameOf returns what the list of a page has beside its columns.
-func frameOf(p *listing.Page) listwidth.Frame {
-	frame := listwidth.Frame{Dates: p.Links.State.ClockPath() != "$received", Checkboxes: p.List.Checkboxes}
-	if p.List.Sourced {
-		frame.SourceSteps = listwidth.SourceSteps(p.SourceNames)
-	}
-	return frame
-}
-
 // isProvisional reports whether arrivals may still change the columns that were chosen for so many messages.
 func isProvisional(req *params.Request, messages int) bool {
 	isChoosing := len(req.Columns) == 0 && req.Telling == nil && req.Previous == nil
@@ -79,6 +70,7 @@ func columns(layout *preview.Layout, req *params.Request) []listing.Column {
 	for i, c := range layout.Columns {
 		described[i] = listing.Column{
 			Path: c.Path, Rank: int(c.Size), Tags: c.Tags, NarrowOnly: c.NarrowOnly, Width: c.Width, LaptopWidth: c.LaptopWidth,
+			WholeWidth: c.WholeWidth,
 		}
 		if chosen := layout.ChosenIndex(c.Path); chosen >= 0 {
 			described[i].Path = req.Columns[chosen]

@@ -108,3 +108,57 @@ func TestACutIDGoesFirstUnlessRowsWouldLookAlike(t *testing.T) {
 		}
 	}
 }
+
+// eventBus has orders, and payments that share no header with them.
+func eventBus(t *testing.T) *fixture {
+	t.Helper()
+
+	f := newFixture(t)
+	for i := range 120 {
+		if i%12 == 0 {
+			f.add(message{key: "payment.failed", headers: table("provider", nth(i/12, "stripe", "adyen"), "code", nth(i/24, "expired", "stolen"))})
+		} else {
+			f.add(message{key: nth(i, "order.placed", "order.paid"), headers: table("tenant", nth(i/2, "acme", "globex"),
+				"zone", nth(i/4, "eu", "us"), "app", nth(i/8, "web", "ios"))})
+		}
+	}
+	return f
+}
+
+func TestAFilterOnAMixedQueueShowsTheFieldsOfItsMatches(t *testing.T) {
+	const payments = "$routing_key = 'payment.failed'"
+	f := eventBus(t)
+	paths := regexp.MustCompile(` w\d+`)
+
+	page := f.get("/")
+	for _, click := range []struct{ filter, want string }{
+		{"$routing_key = 'order.paid'", "$routing_key, app, zone, tenant, provider, code"},
+		{"$routing_key = 'nothing'", "$routing_key, app, zone, tenant, provider, code"},
+		{payments, "code, provider, $routing_key"},
+		{payments + " AND code = 'stolen'", "code, provider, $routing_key"},
+		{"$routing_key = 'order.placed'", "app, zone, tenant, $routing_key"},
+	} {
+		page = f.withFilter(page, click.filter)
+		if got := paths.ReplaceAllString(laptopColumnsOf(page), ""); got != click.want {
+			t.Errorf("under %q the columns are %s, want %s", click.filter, got, click.want)
+		}
+	}
+
+	f.withFilter(f.get("/"), payments).wantText("stripe")
+	if html := string(f.withFilter(f.get("/"), payments).body); !strings.Contains(html, "shown=provider") || strings.Contains(html, "shown=tenant") {
+		t.Error("the CSV does not have the payments' columns")
+	}
+}
+
+func TestBlankColumnsStayIfChosenOrOnlySorted(t *testing.T) {
+	f := eventBus(t)
+	for _, step := range [][2]string{
+		{"cols=tenant&cols=zone", "cols=tenant&cols=zone&q=%24routing_key%3D'payment.failed'"},
+		{"q=%24seq>0", "q=%24seq>0&sort=%24routing_key:desc&limit=5"},
+	} {
+		token, _ := attr(find(f.get("/?"+step[0]).html(), "id", "live"), "data-layout")
+		if got := laptopColumnsOf(f.get("/?" + step[1] + "&layout=" + token)); !strings.Contains(got, "tenant") || !strings.Contains(got, "zone") {
+			t.Errorf("%s has the columns %s, want tenant and zone", step[1], got)
+		}
+	}
+}

@@ -101,10 +101,14 @@ func TestNarrowListPrefersReadableFieldsToIDs(t *testing.T) {
 				body := fmt.Appendf(nil, `{"order":%q}`, order(i))
 				return message{headers: table("event", orderEvent(i)), props: textProperty("message_id", id(i)), body: body}
 			})
-			wantNarrowColumns(t, withoutTimes, "event $correlation_id", func(i int) message {
-				body := fmt.Appendf(nil, `{"paymentTransactionId":%q}`, id(i))
-				return message{headers: table("event", orderEvent(i)), props: textProperty("correlation_id", order(i)), body: body}
-			})
+			for _, key := range []string{"id", "transactionNumber", "paymentTransactionId"} {
+				for _, path := range []string{"/", withoutTimes} {
+					wantNarrowColumns(t, path, "event $correlation_id", func(i int) message {
+						body := fmt.Appendf(nil, `{%q:%q}`, key, id(i))
+						return message{headers: table("event", orderEvent(i)), props: textProperty("correlation_id", order(i)), body: body}
+					})
+				}
+			}
 		})
 	}
 
@@ -128,5 +132,11 @@ func TestNarrowListAddsNothingWhereTimesTellRowsApart(t *testing.T) {
 func TestNarrowListShowsOneColumnLessInsteadOfCutting(t *testing.T) {
 	wantNarrowColumns(t, "/", "event", func(i int) message {
 		return message{headers: table("event", nth(i, "subscription.renewed", "paid"), "tenant", nth(i/2, "cyberdyne-systems-eu", "acme"))}
+	})
+}
+
+func TestNarrowListTellsRowsWithoutHeadersApartByTheirNumbers(t *testing.T) {
+	wantNarrowColumns(t, withoutTimes, "$seq $body", func(i int) message {
+		return message{body: fmt.Appendf(nil, `{"pattern":%q,"data":{"contactId":%d}}`, nth(i, "contact.created", "deal.won"), i)}
 	})
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
-	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/params"
@@ -71,7 +70,7 @@ func countFacet(ctx context.Context, req *params.Request, name string, limit tim
 	if err != nil {
 		return nil, err
 	}
-	return &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand, kit.Width)}, nil
+	return &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand)}, nil
 }
 
 // listNames sets listed, if the filter chooses among the values of an open name.

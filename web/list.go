@@ -90,7 +90,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	}
 	p.List.Checkboxes = s.mayAct(r)
 	page := fitting{
-		view: req.View, gaps: p.Broker.Gaps, links: p.Links, frame: frameOf(&p),
+		view: req.View, gaps: p.Broker.Gaps, links: p.Links, frame: p.ListFrame(),
 		list: listing.List{Selected: p.List.Selected, Sourced: req.Together, Checkboxes: p.List.Checkboxes},
 	}
 	if req.Steps {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/views/listwidth"
 	"github.com/headerglass/headerglass/web/action"
-	"github.com/headerglass/headerglass/web/internal/listwidth"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"

@@ -89,9 +89,12 @@ func isWideColumn(n *html.Node) bool {
 	return (n.Data == "td" || n.Data == "th") && strings.HasPrefix(class, "col") && !strings.Contains(class, "spare")
 }
 
+// markedText returns what a cell shows at least.
 func markedText(cell *html.Node) (shown string) {
 	for n := range cell.Descendants() {
-		if n.Type == html.TextNode && n.Parent.Data == "mark" {
+		if n.Type == html.TextNode && (n.Parent.Data == "i" || n.Parent.Data == "u") { // only a cell with spare room shows these
+			shown = strings.TrimSuffix(shown, "…") + "…"
+		} else if n.Type == html.TextNode && n.Parent.Data == "mark" {
 			shown += "«" + n.Data + "»"
 		} else if n.Type == html.TextNode && n.Parent.Data != "b" {
 			shown += n.Data

@@ -29,7 +29,8 @@ const shownValues = `[...document.querySelectorAll("#facet [data-is]:has(.mono)"
 		[...texts.currentNode.data].forEach((letter, i) => {
 			range.setStart(texts.currentNode, i);
 			range.setEnd(texts.currentNode, i + 1);
-			if (range.getBoundingClientRect().right <= right + 0.5) Visible += letter;
+			const box = range.getBoundingClientRect();
+			if (box.width && box.right <= right + 0.5) Visible += letter;
 		});
 	}
 	return { Visible, Whole: line.querySelector(".check").ariaLabel, Height: line.offsetHeight };

@@ -15,7 +15,7 @@ const (
 	// maxNameParts keeps the markup of a long name small.
 	maxNameParts = 6
 	// maxNameLetters is the largest number that the style sheet has classes for.
-	maxNameLetters = 79
+	maxNameLetters = 169
 
 	nameSeparators = `.:/\_-`
 )
@@ -39,12 +39,44 @@ func NameHTML(name string) string {
 			letters++ // the ellipsis
 		}
 
-		letters = min(letters, maxNameLetters)
-		b.WriteString(`<span class="t` + strconv.Itoa(letters/10) + ` u` + strconv.Itoa(letters%10) + `">`)
-		b.WriteString(html.EscapeString(name[from:next]) + "</span>")
+		b.WriteString(partHTML("span", name[from:next], letters))
 		from = next
 	}
 	return b.String() + html.EscapeString(name[from:])
+}
+
+// EndsHTML returns the markup of text[:from] and text[to:], in parts like those of [NameHTML]. A style shows as many as
+// fit beside the middle, those of the start first. The text must have no invisible characters.
+func EndsHTML(text string, from, to int) (start, end string) {
+	ellipsis := func(isCut bool) int {
+		if isCut {
+			return 1
+		}
+		return 0
+	}
+
+	at := 0
+	for _, next := range append(partStarts(text[:from]), from) {
+		if next > at {
+			start += partHTML("i", text[at:next], Width(text[at:to])+ellipsis(at > 0)+ellipsis(to < len(text)))
+		}
+		at = next
+	}
+
+	at = to
+	for _, length := range append(partStarts(text[to:]), len(text)-to) {
+		if next := to + length; next > at {
+			end += partHTML("u", text[at:next], Width(text[:next])+ellipsis(next < len(text)))
+			at = next
+		}
+	}
+	return start, end
+}
+
+// partHTML draws a part that is shown if so many letters fit.
+func partHTML(tag, text string, letters int) string {
+	letters = min(letters, maxNameLetters)
+	return "<" + tag + ` class="t` + strconv.Itoa(letters/10) + ` u` + strconv.Itoa(letters%10) + `">` + html.EscapeString(text) + "</" + tag + ">"
 }
 
 // partStarts returns the offsets that follow the last separators of a long name.

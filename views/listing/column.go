@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 // Column shows the value at a path.
@@ -28,6 +29,8 @@ type Column struct {
 	// Width is what the column needs, in steps of four letters, and LaptopWidth is what it gets in a window of
 	// 1280 pixels.
 	Width, LaptopWidth int
+	// WholeWidth is what its values need with nothing left out. It gets that only from room that is spare.
+	WholeWidth int
 }
 
 // Excerpt is the part of a value that a row shows, split at what matched the filter.
@@ -40,13 +43,14 @@ const (
 	checksumPath = "$checksum"
 
 	maxCellBytes = 120
+	// maxWholeBytes is the length below which the text of a cell is all of its value.
+	maxWholeBytes = 156
 	// longCell is the length from which a cell may be truncated, and therefore has a tooltip.
 	longCell = 24
 
-	// Columns below alwaysShown fit any list, and those up to laptopRank a laptop's. No list shows one of maxRank.
-	alwaysShown = 2
-	laptopRank  = 7
-	maxRank     = 9
+	// Columns below alwaysShown fit any list. No list shows one of maxRank.
+	alwaysShown = int(listwidth.Narrowest) + 1
+	maxRank     = int(listwidth.Never)
 )
 
 func (c *Column) label() string {
@@ -71,6 +75,9 @@ func (c *Column) label() string {
 		return "Match"
 	case checksumPath:
 		return "Body CRC"
+	}
+	if c.Path == "$seq" && c.NarrowOnly {
+		return "Number"
 	}
 	return c.Path
 }
@@ -158,21 +165,34 @@ func (r *Row) writeText(ctx context.Context, w io.Writer, i int, column *Column)
 	e, whole := r.excerpt(i), r.Cells[i].Text
 	keepsEnd := i < len(r.KeepsEnd) && r.KeepsEnd[i]
 
-	opening := "<bdi>"
+	attributes := ""
 	if len(whole) > longCell || (len(whole) > 0 && strings.HasPrefix(e.Before, "…")) {
-		opening = `<bdi title="` + html.EscapeString(kit.VisibleText(whole)) + `">`
-	}
-	if keepsEnd {
-		_, err := io.WriteString(w, `<bdi class="tail"`+opening[len("<bdi"):]+kit.NameHTML(e.Before+e.After)+"</bdi>")
-		return err
+		attributes = ` title="` + html.EscapeString(kit.VisibleText(whole)) + `"`
 	}
 
-	parts := [][2]string{{opening, e.Before}, {"<mark>", e.Match}, {"</mark>", e.After}, {"</bdi>", ""}}
-	if e.Match == "" {
-		parts = [][2]string{{opening, e.Before + e.After}, {"</bdi>", ""}}
+	// A cell that can drop parts is a block, which would not share its line with a badge.
+	var start, end string
+	hasLead := column.Path == bodyPath && r.BodyLead > 0 && r.BodyLead < len(e.Before)+len(e.After)
+	if len(whole) < maxWholeBytes && !hasLead && !column.showsType(&r.Cells[i]) {
+		start, end = e.takeEnds(whole)
 	}
-	if text := e.Before + e.After; column.Path == bodyPath && r.BodyLead > 0 && r.BodyLead < len(text) {
-		parts = [][2]string{{opening + `<span class="lead-in">`, text[:r.BodyLead]}, {"</span>", text[r.BodyLead:]}, {"</bdi>", ""}}
+
+	if keepsEnd {
+		_, err := io.WriteString(w, `<bdi class="tail"`+attributes+">"+start+kit.NameHTML(e.Before+e.After)+end+"</bdi>")
+		return err
+	}
+	if start != "" || end != "" {
+		attributes = ` class="tail start"` + attributes
+	}
+
+	opening, closing := "<bdi"+attributes+">"+start, end+"</bdi>"
+	parts := [][2]string{{opening, e.Before}, {"<mark>", e.Match}, {"</mark>", e.After}, {closing, ""}}
+	if e.Match == "" {
+		parts = [][2]string{{opening, e.Before + e.After}, {closing, ""}}
+	}
+	if hasLead {
+		text := e.Before + e.After
+		parts = [][2]string{{opening + `<span class="lead-in">`, text[:r.BodyLead]}, {"</span>", text[r.BodyLead:]}, {closing, ""}}
 	}
 
 	for _, part := range parts {

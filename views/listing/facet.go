@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -125,6 +126,17 @@ type valueLine struct {
 	// showsType is set if the operand has several, and series is the place among the parts of the chart's bars, or -1.
 	showsType bool
 	series    int
+}
+
+// text draws the short form, with as much of the rest as the sidebar has room for.
+func (line valueLine) text() templ.Component {
+	e := Excerpt{After: line.short}
+	if after, ok := strings.CutPrefix(line.short, "…"); ok {
+		e = Excerpt{Before: "…", After: after}
+	}
+
+	start, end := e.takeEnds([]byte(wholeText(line.Option)))
+	return templ.Join(templ.Raw(start), kit.Visible([]byte(e.Before+e.After)), templ.Raw(end))
 }
 
 func (f *Facet) lines(options query.Options, h Histogram) []valueLine {

@@ -908,7 +908,7 @@ func valueItem(line valueLine, edit func(filter string) string) templ.Component 
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = kit.Visible([]byte(line.short)).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = line.text().Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

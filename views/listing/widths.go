@@ -1,37 +1,18 @@
 package listing
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
-	"unicode/utf8"
+
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
-// The content security policy forbids inline styles, so class w6 stands for six steps of width.
-const (
-	stepLetters = 4
-	minSteps    = 2
-	maxSteps    = 14
-	// maxAutomaticSteps keeps one long value from displacing the other columns.
-	maxAutomaticSteps = 9
-	// badgeLetters is the width of a type's badge.
-	badgeLetters = 3
-	// fewColumns can share a list that is narrower than a laptop's.
-	fewColumns = 4
-)
-
-// In pixels, as in rows.css. The laptop's list is that of a window of 1280, without its scrollbar.
-const (
-	laptopList    = 1008
-	stepWidth     = 29
-	cellPadding   = 18
-	clockWidth    = 118
-	dateWidth     = 44
-	marksWidth    = 62
-	checkboxWidth = 32
-	minBodyWidth  = 96
-)
+// fewColumns can share a list that is narrower than a laptop's.
+const fewColumns = 4
 
 // SetWidths gives each of the list's columns that has no Width one that fits its heading and its cells.
 func (p *Page) SetWidths() {
@@ -43,42 +24,35 @@ func (p *Page) SetWidths() {
 	}
 }
 
-// forBody returns pixels, or 0 if the list does not show the body.
-func (p *Page) forBody(pixels int) int {
-	if slices.ContainsFunc(p.List.Columns, func(c Column) bool { return c.Path == bodyPath }) {
-		return pixels
+// ListFrame returns what the list has beside its columns.
+func (p *Page) ListFrame() listwidth.Frame {
+	frame := listwidth.Frame{Dates: p.Links.State.ClockPath() != "$received", Checkboxes: p.List.Checkboxes}
+	if p.List.Sourced {
+		frame.SourceSteps = listwidth.SourceSteps(p.SourceNames)
 	}
-	return 0
+	return frame
 }
 
-// spareWidth is what a laptop has left for the body.
-func (p *Page) spareWidth() int {
-	width := laptopList - clockWidth - marksWidth
-	if p.showsDates() {
-		width -= dateWidth
-	}
-	if p.List.Checkboxes {
-		width -= checkboxWidth
-	}
-	if p.List.Sourced {
-		width -= p.sourceSteps()*stepWidth + cellPadding
-	}
-
+// overflows reports whether the columns are too wide for a laptop.
+func (p *Page) overflows() bool {
+	room := p.ListFrame().Room(listwidth.Laptop)
 	for _, c := range p.List.Columns {
-		if c.Path != bodyPath && !c.NarrowOnly && c.Rank <= laptopRank {
-			width -= c.LaptopWidth*stepWidth + cellPadding
+		if c.Path == bodyPath {
+			room -= listwidth.MinBody
+		} else if !c.NarrowOnly && c.Rank <= int(listwidth.Laptop) {
+			room -= listwidth.Laptop.Pixels(c.LaptopWidth)
 		}
 	}
-	return width
+	return room < 0
 }
 
 // tableClass tells the style sheet how the columns share the width.
 func (p *Page) tableClass() string {
 	classes := []string{"rows"}
-	if p.showsDates() {
+	if p.ListFrame().Dates {
 		classes = append(classes, "days")
 	}
-	if p.spareWidth() < p.forBody(minBodyWidth) {
+	if p.overflows() {
 		classes = append(classes, "overflows")
 	}
 
@@ -92,15 +66,30 @@ func (p *Page) tableClass() string {
 	return strings.Join(classes, " ")
 }
 
-func (p *Page) showsDates() bool { return p.Links.State.ClockPath() != "$received" }
-
-// sourceSteps fits the name of every source, because the next row may come from any of them.
-func (p *Page) sourceSteps() int {
-	letters := 0
-	for _, name := range p.SourceNames {
-		letters = max(letters, utf8.RuneCountInString(name))
+// growthClass lets the i-th column grow until its values are whole, from the width of the list at which nothing else
+// needs the room: every column has its width, the body is whole, and so are the columns that need less.
+func (p *Page) growthClass(i int) string {
+	missing := func(c *Column) int { return max(c.WholeWidth-c.Width, 0) }
+	own := &p.List.Columns[i]
+	if own.Path == bodyPath || own.NarrowOnly || missing(own) == 0 {
+		return ""
 	}
-	return stepsFor(letters, maxAutomaticSteps)
+
+	pixels := 0
+	for j, c := range p.List.Columns {
+		switch {
+		case c.NarrowOnly || c.Rank >= maxRank:
+		case c.Path == bodyPath:
+			pixels += max(listwidth.Wide.Pixels(c.WholeWidth), listwidth.GoodBody)
+		case cmp.Or(missing(&c)-missing(own), j-i) < 0:
+			pixels += listwidth.Wide.Pixels(c.Width + missing(&c))
+		default:
+			pixels += listwidth.Wide.Pixels(c.Width)
+		}
+	}
+
+	from := p.ListFrame().StepsOfList(pixels)
+	return fmt.Sprintf(" grows t%d u%d wt%d wu%d", from/10, from%10, own.WholeWidth/10, own.WholeWidth%10)
 }
 
 func (l *List) headClass(i int) string {
@@ -128,18 +117,14 @@ func (l *List) neededSteps(i int) int {
 		letters = max(letters, l.Rows[j].cellLetters(i))
 	}
 	if len(c.Tags) > 1 {
-		letters += badgeLetters
+		letters += listwidth.BadgeLetters
 	}
 
-	letters = max(letters, utf8.RuneCountInString(c.label()))
+	letters = max(letters, kit.Width(c.label()))
 	if c.Automatic {
-		return stepsFor(letters, maxAutomaticSteps)
+		return listwidth.Steps(letters, listwidth.MaxAutomaticSteps)
 	}
-	return stepsFor(letters, maxSteps)
-}
-
-func stepsFor(letters, limit int) int {
-	return min(max((letters+stepLetters-1)/stepLetters, minSteps), limit)
+	return listwidth.Steps(letters, listwidth.MaxSteps)
 }
 
 func (r *Row) cellLetters(i int) int {
@@ -147,9 +132,9 @@ func (r *Row) cellLetters(i int) int {
 	case i >= len(r.Cells):
 		return 0
 	case !r.moment(i).IsZero():
-		return len(time.DateTime)
+		return listwidth.TimeLetters
 	}
 
 	e := r.excerpt(i)
-	return utf8.RuneCountInString(e.Before) + utf8.RuneCountInString(e.Match) + utf8.RuneCountInString(e.After)
+	return kit.Width(e.Before + e.Match + e.After)
 }

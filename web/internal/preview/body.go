@@ -44,7 +44,11 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 	}
 
 	e := column.excerpt(c.Text, from, to)
-	return Cell{query.Cell{Set: true}, Excerpt{oneLine(e.Before), oneLine(e.Match), oneLine(e.After)}}
+	cell := query.Cell{Set: true}
+	if strings.HasPrefix(e.Before, ellipsis) && len(c.Text) <= maxExcerptBytes { // a wide list has room for its start
+		cell.Text = []byte(oneLine(string(c.Text)))
+	}
+	return Cell{cell, Excerpt{oneLine(e.Before), oneLine(e.Match), oneLine(e.After)}}
 }
 
 func isMessagePack(m archive.Message, body []byte) bool {

@@ -68,7 +68,9 @@ func Choose(r Request, messages []archive.Message) *Layout {
 		l.add(Column{Path: routingKeyPath, Required: true})
 	}
 
-	l.findSharedParts(s)
+	for i := range l.Columns {
+		l.Columns[i].findSharedParts(s)
+	}
 	l.numberRanks(s, body)
 	if r.Page != nil {
 		l.searchDigest = l.digestSearches()
@@ -190,12 +192,6 @@ func rankBeside(shown []*field, f *field) int {
 		return rankRedundant
 	}
 	return rankDistinguishing
-}
-
-func (l *Layout) findSharedParts(s *sample) {
-	for i := range l.Columns {
-		l.Columns[i].findSharedParts(s)
-	}
 }
 
 func (c *Column) findSharedParts(s *sample) {

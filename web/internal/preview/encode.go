@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 const (
@@ -38,6 +38,8 @@ const (
 	encodedLeastWidth
 	encodedOrigin
 	encodedSearches // of the layout, in its first column
+	encodedWholeWidth
+	encodedFilter // likewise
 	encodedFields
 )
 
@@ -71,7 +73,9 @@ func (l *Layout) Encode() []string {
 		fields[encodedSize] = strconv.Itoa(int(c.Size))
 		fields[encodedLeastWidth] = strconv.Itoa(c.leastWidth)
 		fields[encodedOrigin] = strconv.Itoa(int(c.origin))
+		fields[encodedWholeWidth] = strconv.Itoa(c.WholeWidth)
 		if i == 0 {
+			fields[encodedFilter] = l.digestFilter()
 			fields[encodedSearches] = l.searchDigest
 		}
 
@@ -116,6 +120,7 @@ func decode(r Request, texts []string) *Layout {
 		}
 		tags, _ := hex.DecodeString(fields[encodedTags])
 		l.searchDigest = cmp.Or(l.searchDigest, fields[encodedSearches])
+		l.filterDigest = cmp.Or(l.filterDigest, fields[encodedFilter])
 
 		l.add(Column{
 			Path:        fields[encodedPath],
@@ -133,6 +138,7 @@ func decode(r Request, texts []string) *Layout {
 			Size:        listwidth.Size(number(encodedSize)),
 			Width:       number(encodedWidth),
 			LaptopWidth: number(encodedLaptopWidth),
+			WholeWidth:  number(encodedWholeWidth),
 			leastWidth:  number(encodedLeastWidth),
 			origin:      origin(number(encodedOrigin)),
 		})

@@ -6,7 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 // origin says why a list has a column.
@@ -34,6 +34,10 @@ func Keep(r Request, previous []string, messages []archive.Message) *Layout {
 	s := newSample(l, messages)
 	isRearranged := l.dropUnchosen()
 	l.dropUnfiltered(keys)
+	if l.filterDigest != l.digestFilter() && l.isMostlyBlank(messages) {
+		return Choose(r, messages)
+	}
+
 	l.measureKept(s, messages, len(keys) > 0)
 	l.restoreDisplaced()
 
@@ -70,6 +74,32 @@ func (l *Layout) suitsFilter(keys []string) bool {
 	return !slices.ContainsFunc(l.Columns, func(c Column) bool {
 		return c.origin == fromFirstFilter && c.Filtered && !slices.Contains(keys, c.Path)
 	})
+}
+
+// isMostlyBlank reports whether a filter has matches, and at least half of the automatic columns are blank in all of them.
+// Those were chosen for another kind of message.
+func (l *Layout) isMostlyBlank(messages []archive.Message) bool {
+	var scratch query.Scratch
+	var automatic, blank int
+	for _, c := range l.byRank() {
+		if c.Required || c.Filtered || c.Size == listwidth.Never || l.ChosenIndex(c.Path) >= 0 {
+			continue
+		}
+
+		automatic++
+		if !slices.ContainsFunc(messages, func(m archive.Message) bool { return l.Cell(c, m, &scratch).Set }) {
+			blank++
+		}
+	}
+	return l.digestFilter() != "" && len(messages) > 0 && blank > 0 && 2*blank >= automatic
+}
+
+// digestFilter is "" without a filter.
+func (l *Layout) digestFilter() string {
+	if l.request.Filter == nil || l.request.Filter.MatchesAll() {
+		return ""
+	}
+	return l.digest([]byte(l.request.Filter.String()))
 }
 
 // digestSearches identifies the filter's conditions that look for a text anywhere or in the body. It is "" if there are none.

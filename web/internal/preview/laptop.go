@@ -3,7 +3,7 @@ package preview
 import (
 	"slices"
 
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 // keptBody is how few pixels a new filter's column may leave the body before it displaces another column.

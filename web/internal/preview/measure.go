@@ -5,13 +5,14 @@ import (
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 // extent is how wide some cells of a column are, in letters.
 type extent struct {
-	longest, longestShort int
-	tags                  []byte
+	longest, longestShort, whole int
+	tags                         []byte
 }
 
 func (e *extent) add(column *Column, c *Cell) {
@@ -20,11 +21,13 @@ func (e *extent) add(column *Column, c *Cell) {
 	}
 
 	text := c.Excerpt.String()
-	letters := listwidth.Letters(text)
+	letters := kit.Width(text)
 	isShort := utf8.RuneCountInString(text) <= shortValue
 	if showsTime(column, c) {
 		letters = listwidth.TimeLetters
 		isShort = true
+	} else {
+		e.whole = max(e.whole, letters, kit.Width(string(c.Text)))
 	}
 
 	e.longest = max(e.longest, letters)
@@ -52,7 +55,7 @@ func (e *extent) steps(letters, limit int) int {
 // The rows of one tenant say little about the width of the next. So a column also reserves room for the other
 // messages, once, as soon as a click can bring them.
 func (l *Layout) measure(s *sample, c *Column, messages []archive.Message, reserves bool) (needed int) {
-	if c.Path == bodyPath {
+	if c.Path == bodyPath && c.WholeWidth > 0 {
 		return 0
 	}
 
@@ -60,6 +63,10 @@ func (l *Layout) measure(s *sample, c *Column, messages []archive.Message, reser
 	sampled := s.cellsOf(c)
 	for i := range sampled {
 		e.add(c, &sampled[i])
+	}
+	if c.Path == bodyPath {
+		c.WholeWidth = e.steps(e.whole, listwidth.MaxWholeSteps)
+		return 0
 	}
 
 	rest := messages[len(sampled):]
@@ -81,6 +88,7 @@ func (l *Layout) measure(s *sample, c *Column, messages []archive.Message, reser
 
 	if c.Width == 0 {
 		c.Width = needed
+		c.WholeWidth = e.steps(e.whole, listwidth.MaxWholeSteps)
 		c.LaptopWidth = c.cutTo(usefulSteps(c.Path))
 	}
 	c.Width = max(c.Width, c.leastWidth)

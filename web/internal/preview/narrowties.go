@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 // leadEnds are the characters after which a value begins in JSON, XML and plain text.
@@ -16,7 +16,11 @@ func (l *Layout) breakNarrowTies(s *sample) {
 	// A column that is too wide for the second place takes the first, and may then need a partner itself.
 	for _, limit := range []obscurity{readable, readable, technical} {
 		shown := l.narrowest()
-		looks := l.countNarrowLooks(s, shown)
+
+		// Nobody recognizes a message by an id. While one has a place, only the other columns count, and not even times.
+		telling := slices.DeleteFunc(slices.Clone(shown), func(c *Column) bool { return l.obscurityAfterLead(s, *c) > limit })
+		s.ignoresTimes = len(telling) < len(shown)
+		looks := l.countNarrowLooks(s, telling)
 		if rows := len(s.messages); len(shown) == 0 || looks >= rows-rows/twinShare {
 			break
 		}
@@ -29,7 +33,16 @@ func (l *Layout) breakNarrowTies(s *sample) {
 		}
 	}
 
+	s.ignoresTimes = false
 	l.Columns = slices.DeleteFunc(l.Columns, func(c Column) bool { return c.NarrowOnly && c.Rank >= narrowColumns })
+}
+
+// obscurityAfterLead judges bodies by the part in which they differ.
+func (l *Layout) obscurityAfterLead(s *sample, c Column) obscurity {
+	if c.Path == bodyPath {
+		c.lead = s.leadOf(&c)
+	}
+	return l.obscurityOf(s, &c)
 }
 
 // countNarrowLooks returns how many different rows the narrowest list shows with some columns.
@@ -114,7 +127,7 @@ func (l *Layout) showInNarrowest(column Column) {
 }
 
 // bestSpare returns the field without a column that tells the most rows apart.
-// Among equals, an order number beats a generated id, and that beats the body's checksum.
+// Among equals, an order number beats a generated id, and that beats the number of a message whose body differs.
 func (s *sample) bestSpare(l *Layout, limit obscurity) (best *field) {
 	fields := s.tieBreakers(make(looks, len(s.messages)))
 	if limit == technical {
@@ -136,6 +149,9 @@ func (s *sample) bestSpare(l *Layout, limit obscurity) (best *field) {
 		if n := countDistinct(f.visible(narrowWidth, f.keepsEnd())) + blank; n > most+most/twinShare {
 			best, most = f, n
 		}
+	}
+	if best != nil && best.path == checksumPath { // people can read and quote a number
+		return s.read("$seq")
 	}
 	return best
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 // Page describes a list in a browser. Its columns get widths, and a narrower list shows some of them.

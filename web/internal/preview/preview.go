@@ -7,7 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/listwidth"
+	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 const (
@@ -53,6 +53,8 @@ type Column struct {
 	Size listwidth.Size
 	// Width is what the values need, in steps, and LaptopWidth what they get in a window of 1280 pixels.
 	Width, LaptopWidth int
+	// WholeWidth is what they need with their shared parts.
+	WholeWidth int
 
 	// leastWidth is what the short values need.
 	leastWidth int
@@ -80,8 +82,8 @@ type Layout struct {
 	types       []Column // that the column anyTypePath merges
 	// decodesBody is set if the user has asked for the body. Otherwise no row decompresses it.
 	decodesBody bool
-	// searchDigest identifies the searches under which the columns were chosen.
-	searchDigest string
+	// searchDigest identifies the searches under which the columns were chosen, and filterDigest the previous list's filter.
+	searchDigest, filterDigest string
 }
 
 func newLayout(r Request) *Layout {

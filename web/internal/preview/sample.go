@@ -28,6 +28,9 @@ type sample struct {
 	times         []string
 	otherMessages []archive.Message
 	hasOthers     bool
+
+	// ignoresTimes makes countLooks go by the columns alone.
+	ignoresTimes bool
 }
 
 // newSample takes the first messages, which are those in view.

@@ -6,12 +6,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/kit"
 )
 
 // Shortener returns the function that shortens an operand's values for lines of a width, in characters. They lose what
-// they share, as in a column. A line cuts its own end, so values that differ only after that also lose their middle.
-// widthOf measures a text.
-func Shortener(o *query.Operand, widthOf func(string) int) func(values []string, width int) []string {
+// they share, as in a column, and a type its package. The page puts back as much of that as fits. A line cuts its own
+// end, so values that differ only after that also lose their middle.
+func Shortener(o *query.Operand) func(values []string, width int) []string {
 	path := o.String()
 	name := strings.Trim(path, `"`)
 	if table, field := o.Field(); table != "" {
@@ -26,15 +27,39 @@ func Shortener(o *query.Operand, widthOf func(string) int) func(values []string,
 			}
 		}
 
-		lines := f.unsharedValues()
+		lines := f.distinctLines(func(text string) int { return width - kit.Width(text) })
 		short := make([]string, len(values))
 		for i, v := range values {
 			if at := slices.Index(f.values, v); at >= 0 {
-				short[i] = showingDifferences(lines[at], lines, func(text string) int { return width - widthOf(text) })
+				short[i] = lines[at]
 			}
 		}
 		return short
 	}
+}
+
+// distinctLines returns a line for each value. Only one that would look like another shows where they differ instead of its start.
+func (f *field) distinctLines(roomAfter func(string) int) []string {
+	unshared := f.unsharedValues()
+	lines := slices.Clone(unshared)
+	for i, line := range lines {
+		if pkg := packageOf(line); namesType(f.name) && pkg != "" && pkg != line && roomAfter(f.values[i]) < 0 {
+			lines[i] = ellipsis + line[len(pkg):]
+		}
+	}
+
+	for isChanged := true; isChanged; {
+		isChanged = false
+		before := slices.Clone(lines)
+		for i, line := range before {
+			looksAlike := func(other string) bool { return other == line || roomAfter(line[:commonLength(line, other)]) <= 1 }
+			if slices.ContainsFunc(before[:i], looksAlike) || slices.ContainsFunc(before[i+1:], looksAlike) {
+				lines[i] = showingDifferences(unshared[i], unshared, roomAfter)
+				isChanged = isChanged || lines[i] != line
+			}
+		}
+	}
+	return lines
 }
 
 func (f *field) unsharedValues() (lines []string) {

@@ -17,7 +17,7 @@ func onLines(t *testing.T, operand string, width int, values []string) []string 
 		t.Fatal(err)
 	}
 
-	lines := Shortener(o, utf8.RuneCountInString)(values, width)
+	lines := Shortener(o)(values, width)
 	for i, line := range lines {
 		if !utf8.ValidString(line) {
 			t.Errorf("%q is cut inside a character", line)
@@ -38,6 +38,13 @@ func TestShortener(t *testing.T) {
 		{"event", []string{"order.refunded", "order.paid", ""}, []string{"order.refunded", "order.paid", ""}},
 		{"__TypeId__", []string{"com.example.shop.OrderPaid", "com.example.shop.OrderPlaced"}, []string{"…OrderPaid", "…OrderPlaced"}},
 		{`"meta".type`, []string{"com.example.shop.OrderPaid"}, []string{"…OrderPaid"}},
+		{
+			"task",
+			[]string{"shop.billing.tasks.generate_invoice", "shop.mail.tasks.send", "fleet.routing.tasks.recalculate_arrival_time"},
+			[]string{"…generate_invoice", "…send", "…recalculate_arriv…"},
+		},
+		{"task", []string{"shop.billing.nightly.tasks.run", "shop.shipping.nightly.tasks.run"}, []string{"shop.billing.night…", "shop.shipping.nigh…"}},
+		{"note", []string{"the.first.part.of.a.long.text", "another.part.of.something"}, []string{"the.first.part.of.…", "another.part.of.so…"}},
 		{
 			"error",
 			[]string{null + `"vatId" is null`, null + `"postcode" is null`, "could not execute the statement"},

@@ -53,6 +53,9 @@ func (s *sample) countLooks(columns []*Column, letters func(*Column) int) int {
 	}
 
 	rows := slices.Clone(s.times)
+	if s.ignoresTimes {
+		clear(rows)
+	}
 	if countDistinct(slices.Clone(rows)) == len(rows) {
 		return len(rows)
 	}

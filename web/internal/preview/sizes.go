@@ -1,6 +1,6 @@
 package preview
 
-import "github.com/headerglass/headerglass/web/internal/listwidth"
+import "github.com/headerglass/headerglass/views/listwidth"
 
 // assignSizes says from which size of the list each column is shown. A wider list never has fewer.
 func (l *Layout) assignSizes() {

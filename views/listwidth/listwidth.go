@@ -1,4 +1,5 @@
-// Package listwidth has the measures of the list of messages, as static/rows.css draws it.
+// Package listwidth has the measures of the list of messages, as static/rows.css draws it. It is public only
+// because both views and web need it.
 package listwidth
 
 // Size is a range of widths of the list. A column is shown from some size on, and its class is r2 for size 2.
@@ -78,6 +79,11 @@ func (f Frame) Room(size Size) int {
 		room -= size.Pixels(f.SourceSteps)
 	}
 	return room
+}
+
+// StepsOfList returns how wide a list must be for columns of so many pixels, in steps.
+func (f Frame) StepsOfList(pixels int) int {
+	return (pixels + laptopList - f.Room(Laptop) + stepWidth - 1) / stepWidth
 }
 
 func (s Size) listWidth() int {
