@@ -29,7 +29,7 @@ const lettersOf = (head) => lettersPerStep * Number(head.className.match(/\bw(\d
  */
 function textOf(cell) {
   const parts = [...(cell?.querySelector("bdi")?.childNodes ?? [])];
-  return parts.map((part) => (["I", "U"].includes(part.nodeName) ? "" : part.textContent)).join("");
+  return parts.map((part) => (part instanceof Element && part.matches("i:not(.e), u") ? "" : part.textContent)).join("");
 }
 
 function newest() {

@@ -51,7 +51,7 @@ function resume() {
   sessionStorage.removeItem(spot);
   if (!kept || location.hash) return;
   const what = JSON.parse(kept);
-  const row = what !== null && $(`#tree tr[data-path="${CSS.escape(what)}"], .props tr[data-path="${CSS.escape(what)}"] .rowtools a`);
+  const row = what !== null && $(`#tree tr[data-path="${CSS.escape(what)}"], .props tr[data-path="${CSS.escape(what)}"] .rowtools a, .json > [data-path="${CSS.escape(what)}"]`);
   (row || $("#rows a") || $("#q"))?.focus();
 }
 

@@ -25,7 +25,7 @@ function textOf(node) {
   const shown = node.textContent ?? "";
   if (!(node instanceof Element)) return shown;
   if (node.matches(".e")) return unescaped(shown);
-  if (node.matches(".empty-value")) return "";
+  if (node.matches(".empty-value, .rowtools, .inner-json")) return "";
   if (node.matches(".dump")) {
     return [...shown.matchAll(/^(?:[0-9a-f]{4,} {2})?((?:[0-9a-f]{2} ?)+)/gm)].map((m) => m[1].trim()).join(" ");
   }

@@ -360,9 +360,9 @@ function focusRow(node) {
   node.row.focus();
 }
 
-/** The row of a header or property in focus, or under the pointer. */
+/** The row of a header, property or body field in focus, or under the pointer. */
 export function chosen() {
-  const row = "#tree tr[data-f], .props tr[data-path]";
+  const row = "#tree tr[data-f], .props tr[data-path], .json > [data-path]";
   return document.activeElement?.closest?.(row) || $$(row).find((r) => r.matches(":hover"));
 }
 
@@ -447,7 +447,7 @@ export function start() {
   });
   on("focusin", "#tree tr[data-f]", (event, row) => event.target === row && pinRow(+row.dataset.f));
   on("click", "#inspector .copy", (_, button) => copyPart(button));
-  on("click", ".rowtools .copypath", (_, button) => copy(button.closest("tr").dataset.path, "Path"));
+  on("click", ".rowtools .copypath", (_, button) => copy(button.closest("[data-path]").dataset.path, "Path"));
   on("click", ".copyline", (_, button) => copy(button.previousElementSibling.textContent, "Command"));
   on("click", "#link", (_, button) => copy(new URL(button.dataset.link, location).href, "Link to this message"));
   on("click", ".copycode", () => copy($("pre.code").textContent, "Code"));

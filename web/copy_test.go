@@ -29,7 +29,7 @@ const pressCopyButtons = `(async () => {
 	const copies = [];
 	for (const button of document.querySelectorAll(".copyas button, #inspector .copy")) {
 		const row = button.closest("tr");
-		if (row?.closest("#body-fields")) continue;
+		if (button.closest(".json")) continue;
 		const text = await new Promise((resolve) => { copied = resolve; button.click(); });
 		copies.push({As: button.dataset.as, At: Number(row?.dataset.f ?? 0), Path: button.id === "copy-headers" ? "$headers" : row?.dataset.path, Text: text});
 	}

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"math"
 	"net/http"
 	"runtime"
 	"slices"
@@ -34,7 +35,7 @@ func (s *Server) exportForms(l *listing.List, cellLimit int) (forms []listing.Ex
 		if f.Most > 0 && f.Most < s.cfg.ExportLimit && most > uint64(f.Most) {
 			f.Use += "; at most the newest " + kit.Num(f.Most)
 		}
-		if f.Columns {
+		if f.Columns && cellLimit < math.MaxInt { // without a source, there is no limit
 			f.Use += "; " + listing.CutsBodiesOver(cellLimit)
 		}
 		forms = append(forms, listing.ExportForm{

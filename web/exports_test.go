@@ -586,3 +586,14 @@ func TestExportsAreOffered(t *testing.T) {
 		t.Error("exports are offered although there are none")
 	}
 }
+
+func TestExportMenuNamesNoBodyLimitWithoutAQueue(t *testing.T) {
+	f := newFixture(t, func(c *Config, _ *archive.Config) {
+		c.Sources = nil
+		c.Growing = true
+	})
+	page := f.get("/?q=").wantText("Export")
+	if bytes.Contains(page.body, []byte("cuts bodies over")) {
+		t.Error("the menu names a limit of bodies, although no queue is open")
+	}
+}

@@ -54,11 +54,8 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if wantsCopy(r) {
-		copied := s.factsOf(req.View, m)
-		if r.URL.Query().Get("part") == "decompressed" {
-			copied.Body, _ = new(query.Scratch).Body(m)
-		}
-		return serveCopy(w, r, copied, req.DialectOf(m), req.At)
+		text, ok := copiedPart(m, s.factsOf(req.View, m), req.DialectOf(m), r.URL.Query().Get("part"), req.At)
+		return serveCopy(w, text, ok)
 	}
 
 	// The route comes first, so that no half-built page waits for the broker.
@@ -95,7 +92,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	shown := s.factsOf(req.View, m)
 	shown.Passage = req.View.Passage(m)
 	shown.Whole = req.View.Body(m) != nil
-	fields, moreFields := query.BodyFields(m, maxBodyFields)
+	document := query.DocumentOf(m, maxBodyFields)
 	o := opened.Build(shown, opened.Options{
 		Links:    p.Links,
 		Dialect:  req.DialectOf(m),
@@ -110,12 +107,12 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		Names:    queueNames(req.View, m),
 
 		ExportsWhole:     req.View.CopiesWhole(m),
-		DecompressedJSON: decompressedJSON(m, fields),
+		DecompressedJSON: decompressedJSON(m, document),
 
 		NoOlderAlike: req.View.LacksAlike(m, true),
 		NoNewerAlike: req.View.LacksAlike(m, false),
 
-		BodyFields: fields, MoreBodyFields: moreFields,
+		Document:   document,
 		Wrapper:    wrapperOf(m),
 		Failure:    query.FailureOf(m, req.DialectOf(m)),
 		Violations: violations(m, req.DialectOf(m)),
@@ -139,12 +136,12 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	return s.render(w, r, http.StatusOK, views.Document(p))
 }
 
-// maxBodyFields is how many fields of a JSON body get verbs. Each has five links.
-const maxBodyFields = 40
+// maxBodyFields is how many fields of a JSON body get tools, which take half a kilobyte for each.
+const maxBodyFields = 5000
 
 // decompressedJSON returns the text that the list shows of a compressed JSON body, or nil. A body without fields is not read again.
-func decompressedJSON(m archive.Message, fields []query.BodyField) []byte {
-	if len(fields) == 0 {
+func decompressedJSON(m archive.Message, document query.BodyDocument) []byte {
+	if len(document.Fields) == 0 {
 		return nil
 	}
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -190,17 +191,25 @@ func TestBrowserSummaryCutsNoPart(t *testing.T) {
 		return box.left >= frame.left - 1 && box.right <= frame.right + 1 && part.scrollWidth <= box.width + 1 ? "w" : "cut";
 	}).join("")`
 
-	var seen []string
-	for width := int64(2200); width >= 1000; width -= 40 {
-		if width >= 1600 && width < 2000 {
-			continue // beside the sidebar, the message is narrower than it is at 1560
+	// From 1600 px on, the sidebar stays, so the message is narrower there than at 1560.
+	seenAt := func(widest, narrowest int64) (seen []string) {
+		for width := widest; width >= narrowest; width -= 40 {
+			if err := browsertest.Viewport(ctx, width, 720, "light"); err != nil {
+				t.Fatal(err)
+			}
+			seen = append(seen, evaluateIn[string](t, ctx, parts))
 		}
-		if err := browsertest.Viewport(ctx, width, 720, "light"); err != nil {
-			t.Fatal(err)
-		}
-		seen = append(seen, evaluateIn[string](t, ctx, parts))
+		return seen
 	}
 
+	if beside := seenAt(2200, 1600); slices.ContainsFunc(beside, func(parts string) bool { return strings.Contains(parts, "cut") }) {
+		t.Errorf("beside the sidebar, publisher, time and number are %q, want none cut", beside)
+	}
+	if got := seenAt(1920, 1920)[0]; !strings.HasSuffix(got, "ww") {
+		t.Errorf("at 1920 px they are %q, want the time and the number whole", got)
+	}
+
+	seen := append(seenAt(2200, 2000), seenAt(1560, 1000)...)
 	if got, want := slices.Compact(seen), []string{"www", "-ww", "-w-", "--w"}; !slices.Equal(got, want) {
 		t.Errorf("as the window narrows, publisher, time and number are %q, want %q (w: whole, -: left out)", got, want)
 	}

@@ -139,7 +139,8 @@ func (s *Server) pastePage(
 	case err != nil:
 		return err
 	case wantsCopy(r) && form.Opened != nil:
-		return serveCopy(w, r, form.Opened.Message, req.Query.Dialect, req.At)
+		text, ok := opened.Copy(form.Opened.Message, req.Query.Dialect, r.URL.Query().Get("part"), req.At)
+		return serveCopy(w, text, ok)
 	case wantsPart(r) && form.Opened != nil:
 		return s.render(w, r, http.StatusOK, views.InspectorPane(page.Links, form.Opened, nil))
 	}

@@ -92,7 +92,8 @@ func isWideColumn(n *html.Node) bool {
 // markedText returns what a cell shows at least.
 func markedText(cell *html.Node) (shown string) {
 	for n := range cell.Descendants() {
-		if n.Type == html.TextNode && (n.Parent.Data == "i" || n.Parent.Data == "u") { // only a cell with spare room shows these
+		class, _ := attr(n.Parent, "class")
+		if n.Type == html.TextNode && (n.Parent.Data == "i" || n.Parent.Data == "u") && class != "e" { // only spare room shows these
 			shown = strings.TrimSuffix(shown, "…") + "…"
 		} else if n.Type == html.TextNode && n.Parent.Data == "mark" {
 			shown += "«" + n.Data + "»"

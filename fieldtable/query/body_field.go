@@ -344,16 +344,19 @@ func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
 	text := s.bodyContent()
 	s.body.decoder.Leaves(text, maxSteps, func(path []body.Step, v body.Value) bool {
 		if more = len(fields) == limit; !more {
-			s.datum.setJSON(v)
-			shown := v.Text[:min(len(v.Text), maxFacetText)]
-			value := FacetValue{Text: string(shown), Cut: len(shown) < len(v.Text), Kind: s.datum.jsonKind()}
-			if name := bodyName(path); len(name) < maxFacetText {
-				fields = append(fields, BodyField{"$" + name, value})
+			if field := s.bodyField(path, v); len(field.Path) <= maxFacetText {
+				fields = append(fields, field)
 			}
 		}
 		return !more
 	})
 	return fields, more
+}
+
+func (s *Scratch) bodyField(path []body.Step, v body.Value) BodyField {
+	s.datum.setJSON(v)
+	shown := v.Text[:min(len(v.Text), maxFacetText)]
+	return BodyField{"$" + bodyName(path), FacetValue{Text: string(shown), Cut: len(shown) < len(v.Text), Kind: s.datum.jsonKind()}}
 }
 
 // InBody writes the filter for the messages whose body contains a text.

@@ -106,6 +106,14 @@ func firstLines(text []byte) []byte {
 // pageWords is the size of a page.
 func (b *Body) pageWords() string { return kit.Itoa(cmp.Or(b.page, bodyPage)>>10) + " KiB" }
 
+// showsJSON reports whether the body is formatted, as it was sent or decompressed.
+func (in *Opened) showsJSON() bool {
+	if in.decompressed != nil {
+		return in.decompressed.JSON != nil
+	}
+	return in.Body.JSON != nil
+}
+
 // bodyFormat says in a word how the body is shown.
 func (in *Opened) bodyFormat() string {
 	switch {

@@ -38,7 +38,7 @@ func (n Node) hasDetails() bool {
 	_, guessed := n.Value.splitNotes()
 
 	return len(guessed) > 0 || n.Value.Clipped || n.Value.All != nil || n.Value.JSON != nil || n.Hint != "" || n.Value.isPage() ||
-		n.Value.unpacked != nil
+		n.Value.unpacked != nil || len(n.Value.Dump) > 1
 }
 
 // isPage reports whether a text is shown by itself, a page at a time.

@@ -36,7 +36,9 @@ type Options struct {
 	Counterpart *facts.Message
 	// Failure is the root cause that the message records; nil = none.
 	Failure *query.Failure
-	// BodyFields are the first values of a JSON body, and MoreBodyFields says that it has others.
+	// Document has the fields of a JSON body, which get tools.
+	Document query.BodyDocument
+	// BodyFields and MoreBodyFields are not rendered; see Document.
 	BodyFields     []query.BodyField
 	MoreBodyFields bool
 	// Wrapper is the firehose's message that contained this one; nil = it was not traced.
@@ -122,6 +124,7 @@ type Opened struct {
 	bodyHint                   string
 	exportsWhole               bool
 	decompressed               *decompressedJSON
+	document                   query.BodyDocument
 	noOlderAlike, noNewerAlike bool
 }
 
@@ -158,7 +161,7 @@ func Build(m facts.Message, o Options) Opened {
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
 		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
-		bodyHint: o.BodyHint, exportsWhole: o.ExportsWhole, noOlderAlike: o.NoOlderAlike, noNewerAlike: o.NoNewerAlike,
+		document: o.Document, bodyHint: o.BodyHint, exportsWhole: o.ExportsWhole, noOlderAlike: o.NoOlderAlike, noNewerAlike: o.NoNewerAlike,
 	}
 	if size := len(m.ContentHeader) + wire.FrameOverhead; o.FrameMax > 0 && size > o.FrameMax {
 		in.FrameMax = o.FrameMax

@@ -42,6 +42,7 @@ async (explorerIsUp, standsStill) => {
     for (const name of ["layout", "shown", "cut"]) url.searchParams.delete(name);
     if ("choosing" in root.dataset && control.closest(".files")) url.searchParams.delete("and");
     if (!parameter(url, "from") && !parameter(url, "to")) url.searchParams.delete("time"); // the first arrivals choose the clock
+    if (/^\d+[a-z]$/.test(parameter(location, "from"))) url.searchParams.set("from", "an age, which each page counts from its own time");
     url.searchParams.sort();
     const fields = $$("input[type=hidden]", control).map((field) => `${field.name}=${field.value}`);
     return [url.pathname + url.search, ...fields].join(" ");

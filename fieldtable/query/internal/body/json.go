@@ -168,16 +168,23 @@ func (s *search) value() (Value, bool) {
 // Leaves calls visit for each value that is neither an object nor an array, until it returns false or the
 // text stops being JSON. A string that holds JSON is followed by the values in it. The arguments are valid during the call.
 func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (more bool)) {
-	if quoted := bytes.TrimSpace(text.Bytes); bytes.HasPrefix(quoted, []byte(`"`)) { // JSON that was encoded twice
-		if content, err := jsontext.AppendUnquote(nil, quoted); err == nil && holdsJSON(content) {
-			text = Text{content, true}
-		}
-	}
-
-	d.walkThroughStrings(text, nil, maxDepth, func(path []Step, v Value) bool {
+	d.walkThroughStrings(Unquoted(text), nil, maxDepth, func(path []Step, v Value) bool {
 		return ((v.Kind == '{' || v.Kind == '[') && len(path) < maxDepth) || visit(path, v)
 	})
 }
+
+// Unquoted returns the content of JSON that was encoded twice, and any other text as it is.
+func Unquoted(text Text) Text {
+	if quoted := bytes.TrimSpace(text.Bytes); bytes.HasPrefix(quoted, []byte(`"`)) {
+		if content, err := jsontext.AppendUnquote(nil, quoted); err == nil && holdsJSON(content) {
+			return Text{content, true}
+		}
+	}
+	return text
+}
+
+// HoldsJSON reports whether a path goes on into a string with this content.
+func HoldsJSON(content []byte) bool { return holdsJSON(content) }
 
 // Walk is Leaves with each object and array before its content. Their Text is only the opening bracket, unless they
 // are at maxDepth. It reports whether it has reached the end of an object or an array.
