@@ -588,10 +588,13 @@ func TestExportsAreOffered(t *testing.T) {
 }
 
 func TestExportMenuNamesNoBodyLimitWithoutAQueue(t *testing.T) {
-	f := newFixture(t, func(c *Config, _ *archive.Config) {
-		c.Sources = nil
-		c.Growing = true
-	})
+	s, err := New(Config{Growing: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.Close)
+
+	f := &fixture{Server: s, t: t}
 	page := f.get("/?q=").wantText("Export")
 	if bytes.Contains(page.body, []byte("cuts bodies over")) {
 		t.Error("the menu names a limit of bodies, although no queue is open")
