@@ -7,7 +7,7 @@ const filter = ["q", "filter", "and", "typed", "was", "damaged", "click", "min",
 const cursor = ["before", "after"];
 /** A change to one of these groups leads to the first page. */
 const selecting = [filter, ["from", "to", "last", "time"], ["sort"], ["left"]];
-const ofSidebar = [["among", "contain", "top"], ["find"], ["sidebar"]];
+const ofSidebar = [["among", "contain", "top"], ["find"], ["sidebar"], ["bodyfields"]];
 const sets = ["facet", "cols"];
 
 /**

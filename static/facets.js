@@ -130,7 +130,7 @@ function release() {
 
 /** After Back or a typed filter, the open values may be out of sight. So may those that a key has just opened. */
 function showOpenValues() {
-  const line = $("#facet")?.parentElement;
+  const line = $(location.hash === "#body-names" ? location.hash : "#facet")?.parentElement;
   if (!line || pointer || (sidebar.scrollTop && !location.hash)) return;
 
   const top = topOf(line) - topOf(sidebar);

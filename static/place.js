@@ -30,7 +30,7 @@ import { scrolledIn } from "./message-sections.js";
 const storageKey = "headerglass-place";
 const maxPlaces = 5;
 const tabParameters = ["tab", "lang"];
-const sidebarParameters = ["facet", "find", "among", "contain", "top"];
+const sidebarParameters = ["facet", "find", "among", "contain", "top", "bodyfields"];
 
 const live = $("#live");
 const scroll = $("#scroll");

@@ -13,7 +13,9 @@ function roveNames() {
 /** Leaves the names that hold what is typed. */
 function find() {
   const text = $("#find")?.value.toLowerCase() || "";
-  for (const line of $$("#names > ul > li")) line.hidden = !$("bdi", line).textContent.toLowerCase().includes(text);
+  const bodyFields = $$("#body-names > .values > .fields > li");
+  for (const line of [...$$("#names > ul > li"), ...bodyFields]) line.hidden = !$("bdi", line).textContent.toLowerCase().includes(text);
+  if (bodyFields.some((line) => !line.hidden)) $("#names .section").hidden = false;
 }
 
 /** Applies the search and the stop for Tab to names that are new. */

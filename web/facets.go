@@ -25,6 +25,8 @@ type summary struct {
 	// listed are the names under the filter without the open choices, or nil if it has none. They keep the sidebar
 	// still while the user chooses.
 	listed *query.Names
+	// body has the outermost fields of bodies. It is nil while their section is closed.
+	body *listing.Facet
 }
 
 // countFacets counts each open name under the rest of the filter. They share the limit, so that each has some values.
@@ -60,17 +62,22 @@ func countFacet(ctx context.Context, req *params.Request, name string, limit tim
 	if err != nil {
 		return nil, err
 	}
+
+	counted, options, err := req.View.Browse(ctx, rest, operand, choices, browsingOf(req, name), limit)
+	if err != nil {
+		return nil, err
+	}
+	return &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand)}, nil
+}
+
+// browsingOf returns which values and fields of an open name the URL asks for.
+func browsingOf(req *params.Request, name string) query.Browsing {
 	want := query.Browsing{Open: req.OpenFacets()}
 	if name == req.Among.Facet {
 		want.Search = strings.TrimSpace(req.Among.Text)
 		want.Top = req.Among.Top
 	}
-
-	counted, options, err := req.View.Browse(ctx, rest, operand, choices, want, limit)
-	if err != nil {
-		return nil, err
-	}
-	return &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand)}, nil
+	return want
 }
 
 // listNames sets listed, if the filter chooses among the values of an open name.

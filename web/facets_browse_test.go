@@ -196,6 +196,50 @@ func TestRangeOfNumbers(t *testing.T) {
 	}
 }
 
+func TestRangeOfTimestamps(t *testing.T) {
+	f := newFixture(t)
+	const first = 1796137200 // 2026-12-01 15:00 UTC
+	for n := range int64(60) {
+		f.add(message{headers: encode.Table(func(e *encode.Encoder) {
+			e.Array("x-death", func(e *encode.Encoder) {
+				e.Nested("", func(e *encode.Encoder) { e.Timestamp("time", first+60*(n/2)) })
+			})
+			e.Timestamp("millis", 1000*(first+60*(n/2))+250)
+		})})
+	}
+
+	for operand, fraction := range map[string]string{"x-death[*].time": "", "millis": ".25"} {
+		root := f.sidebarOf(sidebarLink("facet", operand))
+		least, most := attribute(root, "min", "placeholder"), attribute(root, "max", "placeholder")
+		if least != "2026-12-01 15:00:00"+fraction+" UTC" || most != "2026-12-01 15:29:00"+fraction+" UTC" || find(root, "aria-label", least) == nil {
+			t.Errorf("%s: got the range %q to %q, want dates, also as values", operand, least, most)
+		}
+
+		link := "/" + f.get(sidebarLink("facet", operand, "click", "range "+operand, "min", "2026-12-01 16:25 UTC+01", "max", most)).
+			want(http.StatusSeeOther).Header.Get("Location")
+		if got := len(f.get(link).rows()); got != 10 {
+			t.Errorf("%s: got %d rows, want 10", link, got)
+		}
+		if got := attribute(f.sidebarOf(link), "min", "value"); got != "2026-12-01 16:25 UTC+01" {
+			t.Errorf("%s: got the bound %q, want it as typed", link, got)
+		}
+		f.checkCounts(link, f.sidebar(link))
+	}
+}
+
+func TestNotSetSaysThatItCountsNull(t *testing.T) {
+	f := newFixture(t)
+	f.add(message{headers: encode.Table(func(e *encode.Encoder) { e.Void("eta") })})
+	f.add(message{headers: table("task", "send")})
+
+	f.wantValues("/?facet=eta", "eta IS NULL 2")
+	for link, label := range map[string]string{"/?facet=eta": "not set or null", "/?facet=task": "not set"} {
+		if got := text(find(f.sidebarOf(link), "class", "unset")); got != label {
+			t.Errorf("%s: got %q, want %q", link, got, label)
+		}
+	}
+}
+
 func TestATableOpensToItsFields(t *testing.T) {
 	f := newFixture(t)
 	for n := range 30 {

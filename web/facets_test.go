@@ -169,6 +169,11 @@ func seededSidebarMessage(r *rand.Rand) message {
 }
 
 func TestClickingThroughTheSidebar(t *testing.T) {
+	t.Run("headers", clickThroughHeaders)
+	t.Run("bodies", clickThroughBodies)
+}
+
+func clickThroughHeaders(t *testing.T) {
 	names := []string{"tenant", query.Name([]byte(oddName)), "tags", "tags[*]", "token", "$routing_key", "$priority", "$body.v"}
 	nested := []string{`"context".user.id`, `"context".token`, "deaths[*].reason", "deaths[*].count"}
 	typed := []string{
@@ -199,22 +204,26 @@ func TestClickingThroughTheSidebar(t *testing.T) {
 		if seed%3 == 2 {
 			open.Set("q", strings.TrimPrefix(open.Get("q")+" AND amount >= 7", " AND "))
 		}
-		link := "/?" + open.Encode()
-		for step := range 10 {
-			lines := f.sidebar(link)
-			if len(lines) == 0 {
-				break
-			}
+		f.clickValues(r, "/?"+open.Encode(), 10)
+	}
+}
 
-			line := lines[r.IntN(len(lines))]
-			f.checkCounts(link, []sidebarLine{line})
-			if step == 0 || step == 3 {
-				f.checkCounts(link, lines)
-			}
-			f.checkClicks(link, line, lines)
-			links := slices.DeleteFunc([]string{line.only, line.toggle, line.toggle, line.not}, func(link string) bool { return link == "" })
-			link = links[r.IntN(len(links))]
+// clickValues follows the links of random values, and checks each.
+func (f *fixture) clickValues(r *rand.Rand, link string, steps int) {
+	for step := range steps {
+		lines := f.sidebar(link)
+		if len(lines) == 0 {
+			break
 		}
+
+		line := lines[r.IntN(len(lines))]
+		f.checkCounts(link, []sidebarLine{line})
+		if step == 0 || step == 3 {
+			f.checkCounts(link, lines)
+		}
+		f.checkClicks(link, line, lines)
+		links := slices.DeleteFunc([]string{line.only, line.toggle, line.toggle, line.not}, func(link string) bool { return link == "" })
+		link = links[r.IntN(len(links))]
 	}
 }
 

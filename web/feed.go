@@ -269,7 +269,8 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		return st, err
 	}
 	st.Sources = buf.String()
-	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != ""
+	req.View = v // that of a live feed has no messages
+	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != "" || listsBody(&req)
 	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows
 			page.keys = now
@@ -280,7 +281,6 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		}
 		st.Keys = keys
 	}
-	req.View = v // that of a live feed has no messages
 	counted, err := page.counts.update(ctx, req, s.parts.len())
 	if err != nil {
 		return st, err

@@ -13,7 +13,7 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// A live page has several parts to count: the matches (the total, the chart and the names), and each open header.
+// A live page has several parts to count: the matches (the total, the chart, the names and the body's fields), and each open header.
 //
 // They are counted together in a quick round, which the feed waits for. A part that times out there is slow, such as
 // the range of 200,000 numbers. Counting it in the round with a longer limit would hold up the rows, and the pause
@@ -338,7 +338,11 @@ func countPart(ctx context.Context, req params.Request, job countJob) (sum summa
 		if sum.Summary, err = countMatches(ctx, &req, job.splits, job.limit); err != nil {
 			return sum, err
 		}
-		return sum, sum.listNames(ctx, &req, job.limit/2)
+		if err := sum.listBody(ctx, &req, job.limit); err != nil {
+			return sum, err
+		}
+		err = sum.listNames(ctx, &req, job.limit/2)
+		return sum, err
 	}
 
 	facet, err := countFacet(ctx, &req, job.part.header, job.limit)
@@ -372,7 +376,7 @@ func (sum *summary) isComplete(part livePart) bool {
 	case totalPart():
 		return sum.Total == nil || sum.Total.Complete
 	case matchesPart():
-		return sum.Histogram.Complete && sum.Names.Complete
+		return sum.Histogram.Complete && sum.Names.Complete && !sum.body.InPart()
 	}
 	return !sum.facets[part.header].InPart()
 }

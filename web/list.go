@@ -120,6 +120,9 @@ func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (
 	if !address.IsLong(req.Q) {
 		p.List.Notes = offersAndHints(searchOffers(ctx, &req, false), query.Corrections(req.Q))
 	}
+	if err := sum.listBody(ctx, &req, pageTime); err != nil && !errors.Is(err, budget.ErrBusy) {
+		return err
+	}
 	p.Keys, err = namesPanel(ctx, sum, req, p.Links)
 	return err
 }

@@ -35,6 +35,32 @@ func TestPagesAreSmall(t *testing.T) {
 	f.get("/?cols=" + url.QueryEscape(strings.Repeat("é", 4900))).want(http.StatusBadRequest)
 }
 
+// The lines of open names come on top of a page's size, as the manual's limits say.
+func TestOpenNamesAreBounded(t *testing.T) {
+	const page, openNames, askedLine = 300_000, 160_000, 1500
+
+	f := newFixture(t)
+	link := "/?limit=1000"
+	for i := range 1000 {
+		var pairs []string
+		for name := range 8 {
+			pairs = append(pairs, fmt.Sprint("name", name), fmt.Sprint(strings.Repeat("é", 100), i%500))
+		}
+		f.add(message{headers: table(pairs...)})
+	}
+	for name := range 8 {
+		link += fmt.Sprint("&facet=name", name)
+	}
+
+	closed := len(f.get("/?limit=1000").want(http.StatusOK).body)
+	for _, top := range []int{0, 50, 400} {
+		size := len(f.get(fmt.Sprint(link, "&among=name0&top=", top)).want(http.StatusOK).body)
+		if most := page + openNames + top*askedLine; closed > page || size > most {
+			t.Errorf("with %d more lines: got %d bytes, and %d with closed names, want at most %d and %d", top, size, closed, most, page)
+		}
+	}
+}
+
 // Pages that have no room for all of their rows follow each other without a gap, in both
 // directions.
 func TestPagesThatAreCutFollowEachOther(t *testing.T) {

@@ -38,6 +38,9 @@ func (s *Server) summarise(
 	counted, err := countMatches(ctx, &req, true, limit)
 	sum := summary{Summary: counted}
 	if err == nil {
+		err = sum.listBody(ctx, &req, limit)
+	}
+	if err == nil {
 		err = sum.countFacets(ctx, &req, limit)
 	}
 	return sum, err
@@ -61,8 +64,10 @@ func (s *Server) summaryOfPage(
 		req.Query.Order == nil && req.Query.Clock == nil && req.Query.Under == nil && req.Query.Over == nil &&
 		req.From.IsZero() && req.To.IsZero()
 	if whole {
-		if sum, ok := v.Whole(found); ok {
-			return summary{Summary: sum}, nil
+		if counted, ok := v.Whole(found); ok {
+			sum := summary{Summary: counted}
+			err := sum.listBody(ctx, &req, pageTime)
+			return sum, err
 		}
 	}
 	return s.summarise(ctx, v, req, pageTime)
@@ -125,22 +130,35 @@ func namesPanel(
 	if sum.listed != nil {
 		l.Matches = &sum.Names
 	}
+	shares := len(sum.facets)
+	if sum.body != nil {
+		shares++
+	}
+	sizeOf := func(name string) int {
+		size := min(room(maxFacetBytes, links), room(maxFacetsBytes, links)/max(shares, 1))
+		if name == req.Among.Facet {
+			size += req.Among.Top * askedValueBytes
+		}
+		return size
+	}
 	l.Facets = make(map[string]*listing.Facet, len(sum.facets))
 	for name, f := range sum.facets {
 		var split listing.Histogram
 		if name == req.Facet {
 			split = chart(sum, req)
 		}
-		size := min(room(maxFacetBytes, links), room(maxFacetsBytes, links)/len(sum.facets))
-		if name == req.Among.Facet {
-			size += req.Among.Top * askedValueBytes
-		}
-		fits, err := f.Fit(ctx, split, links, size)
+		fits, err := f.Fit(ctx, split, links, sizeOf(name))
 		if err != nil {
 			return l, err
 		}
 		l.Facets[name] = fits
 	}
+	body, err := sum.body.Fit(ctx, listing.Histogram{}, links, sizeOf(address.AmongBodyFields))
+	if err != nil {
+		return l, err
+	}
+	l.Body = body
+	l.ListsBody = body != nil || listsBody(&req)
 	return l.Fit(ctx, l.Facets[req.Facet], chart(sum, req), links, room(maxNamesBytes, links))
 }
 

@@ -120,6 +120,12 @@ func buildNowAndThen(b *testing.B, release string) string {
 
 // startBinary runs a server until stop is called. Its URL ends with a slash.
 func startBinary(b *testing.B, binary string, args ...string) (site string, stop func()) {
+	site, _, stop = startProcess(b, binary, args...)
+	return site, stop
+}
+
+// startProcess is startBinary with the process id.
+func startProcess(b *testing.B, binary string, args ...string) (site string, pid int, stop func()) {
 	cmd := exec.CommandContext(b.Context(), binary, append(args, "--listen", "127.0.0.1:0")...) // #nosec G204 -- it was just built
 	out, err := cmd.StdoutPipe()
 	noError(b, err)
@@ -127,7 +133,7 @@ func startBinary(b *testing.B, binary string, args ...string) (site string, stop
 
 	line, err := bufio.NewReader(out).ReadString('\n')
 	noError(b, err)
-	return strings.TrimSpace(strings.TrimPrefix(line, "headerglass:")), func() {
+	return strings.TrimSpace(strings.TrimPrefix(line, "headerglass:")), cmd.Process.Pid, func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	}

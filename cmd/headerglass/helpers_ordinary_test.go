@@ -37,6 +37,8 @@ func ordinaryFaults() ordinaryQueue {
 	return ordinaryQueue{"submit-order_error", 80, (*ordinaryData).massTransitFault}
 }
 
+func ordinaryContacts() ordinaryQueue { return ordinaryQueue{"crm", 400, (*ordinaryData).contactEvent} }
+
 // ordinarySpan is the time over which the messages of a queue arrive.
 const ordinarySpan = 40 * time.Minute
 
@@ -240,6 +242,17 @@ func (d *ordinaryData) springFailure(i int) ordinaryMessage {
 	m.headers["x-original-exchange"] = m.exchange
 	m.headers["x-original-routingKey"] = m.key
 	return m
+}
+
+// contactEvent has no header and no property: everything is in its body.
+func (d *ordinaryData) contactEvent(i int) ordinaryMessage {
+	pattern := d.oneOf("contact.created contact.updated contact.merged deal.won")
+	data := fmt.Sprintf(`"contactId":%d,"tenant":%q,"source":%q,"fields":{"city":%q}`,
+		4000+i, pickOne(d.random, d.tenants), d.oneOf("api web import"), d.oneOf("Oslo Lyon Köln"))
+	if pattern == "deal.won" {
+		data += fmt.Sprintf(`,"lines":[{"sku":"A-%d","cents":%d}]`, d.random.IntN(9), d.random.IntN(90000))
+	}
+	return ordinaryMessage{key: "crm", body: fmt.Sprintf(`{"pattern":%q,"data":{%s}}`, pattern, data)}
 }
 
 func (d *ordinaryData) celeryTask(int) ordinaryMessage {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/browsertest"
@@ -145,8 +146,57 @@ func checkNoTickIsLost(p *newcomer, c ordinaryCase) {
 	}
 }
 
+// linkOfName is a script for the link that opens or closes a name.
+func linkOfName(name string) string {
+	return fmt.Sprintf(`[...document.querySelectorAll("#names [aria-expanded]")].find((link) => link.querySelector("bdi").textContent === %q)`, name)
+}
+
+// chooseATenantInTheBody begins on a list of messages without headers.
+func chooseATenantInTheBody(p *newcomer) {
+	p.clickToLoad(linkOfName("data"))
+	p.clickToLoad(linkOfName("tenant"))
+	p.hasFilter("")
+	tenant := eval[string](p.t, p.ctx, `document.querySelector("#facet .check").ariaLabel`)
+	count := eval[int](p.t, p.ctx, `Number(document.querySelector("#facet [data-is] > .n").textContent)`)
+
+	p.clickValue(0)
+	p.hasFilter("$body.data.tenant = '" + tenant + "'")
+	if rows := eval[int](p.t, p.ctx, `document.querySelectorAll("#rows [data-seq]").length`); rows != count || rows == 0 {
+		p.t.Errorf("got %d rows of %s, want its count %d", rows, tenant, count)
+	}
+}
+
+func checkBodyCloses(p *newcomer) {
+	p.clickToLoad(linkOfName("Body"))
+	p.awaitTrue("Body is closed", linkOfName("Body")+`.ariaExpanded === "false" && !document.querySelector(".facet")`)
+	p.clickToLoad(linkOfName("Body"))
+	p.awaitTrue("Body is open again", "!!"+linkOfName("data"))
+}
+
+func TestNodeTheFirstBodiesOpenTheirFields(t *testing.T) {
+	q := startBusyQueue(t, nil, nil)
+	p := q.explore("orders", "--management", q.management)
+	p.resize(1280)
+	awaitCopy(t, p.site)
+	p.loadList()
+
+	const messages = 60
+	data := newOrdinaryData(0)
+	for i := range messages {
+		noError(t, q.ch.Publish("shop", "order.placed", false, false, amqp.Publishing{Body: []byte(data.contactEvent(i).body)}))
+	}
+	awaitStored(t, p.site, messages)
+
+	p.reads("#body-names", "pattern")
+	do(t, p.ctx, "find a field", browsertest.Click("#find"), browsertest.SendKeys("#find", "dat"))
+	p.awaitTrue("only that field is left", linkOfName("data")+".checkVisibility() && !"+linkOfName("pattern")+".checkVisibility()")
+	chooseATenantInTheBody(p)
+	checkBodyCloses(p)
+}
+
 func TestEveryValueCanBeReached(t *testing.T) {
 	site := ordinaryOrders().serve(t, 0)
+	contacts := ordinaryContacts().serve(t, 0)
 
 	for name, open := range map[string]func(*newcomer, string){"with scripts": (*newcomer).open, "without": (*newcomer).openWithoutScripts} {
 		t.Run(name, func(t *testing.T) {
@@ -176,6 +226,12 @@ func TestEveryValueCanBeReached(t *testing.T) {
 			p.clickValue(0)
 			p.hasFilter(`amount BETWEEN 100 AND 250.5 AND "context".user.locale = 'de-DE'`)
 			browsertest.Axe(t, p.ctx, "a range and a nested field")
+
+			p.site = contacts
+			open(p, "/?view=list")
+			chooseATenantInTheBody(p)
+			browsertest.Axe(t, p.ctx, "a field of the body")
+			checkBodyCloses(p)
 		})
 	}
 

@@ -121,8 +121,10 @@ func bodyName(path []body.Step) string {
 	for _, s := range path {
 		st = append(st, step{s.Name, s.Index})
 	}
-	return string(st.append([]byte(bodyProperty)))
+	return st.inBody()
 }
+
+func (st steps) inBody() string { return string(st.append([]byte(bodyProperty))) }
 
 // columnable reports whether the path names one small value.
 func (b *bodyPath) columnable() bool {

@@ -18,6 +18,7 @@ type columnReader struct {
 	condition *condition
 	builder   archive.ColumnBuilder
 	asked     bool
+	outlines  bool // see newOutlineReader
 
 	entry []byte
 	datum datum
@@ -27,13 +28,14 @@ type columnReader struct {
 // A value in a column is what a condition compares, so that types stay exact: entryHeader and the
 // value as on the wire, or the class of a fact and its octets.
 const (
-	entryHeader byte = iota
-	entryText        // octets
-	entryInt         // 8 octets, big-endian, as in all that follow
-	entryUint        // 8 octets
-	entryTime        // the scale, 8 octets
-	entryBool        // 1 octet
-	entryNumber      // the digits of a JSON number
+	entryHeader  byte = iota
+	entryText         // octets
+	entryInt          // 8 octets, big-endian, as in all that follow
+	entryUint         // 8 octets
+	entryTime         // the scale, 8 octets
+	entryBool         // 1 octet
+	entryNumber       // the digits of a JSON number
+	entryOutline      // JSON; see outlineOf
 )
 
 // maxColumnValue bounds a value in a column, in octets. Messages with a longer one are read.
@@ -177,6 +179,13 @@ func (r *columnReader) addValue(there presence, d *datum, b *archive.ColumnBuild
 	case unreadable:
 		b.Hidden()
 	default:
+		if r.outlines {
+			if outline := r.scratch.outlineOf(d); outline != "" {
+				r.entry = append(append(r.entry[:0], entryOutline), outline...)
+				b.Value(r.entry)
+				return
+			}
+		}
 		var ok bool
 		if r.entry, ok = d.appendEntry(r.entry[:0]); ok {
 			b.Value(r.entry)
@@ -272,6 +281,8 @@ func (r *columnReader) load(entry []byte) *datum {
 		d.class, d.scale, d.int = classTime, int(rest[0]), int64(be.Uint64(rest[1:]))
 	case entryBool:
 		d.class, d.bool = classBool, rest[0] == 1
+	case entryOutline:
+		d.setOutline(rest)
 	}
 	return d
 }

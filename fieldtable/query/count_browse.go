@@ -18,6 +18,8 @@ type browsedValues struct {
 	hasEach bool
 
 	numbers extent
+	// hasJSON is set if a value is a JSON object or array, or a text that may hold one.
+	hasJSON bool
 }
 
 // valueBrowser is one worker's share of browsedValues.
@@ -25,6 +27,7 @@ type valueBrowser struct {
 	of      *browsedValues
 	finder  *finder // nil without a search
 	numbers extent
+	hasJSON bool
 
 	// inMessage makes a count under [*] the number of messages, also where one has a value in several elements.
 	inMessage keySet
@@ -51,6 +54,7 @@ func (v *browsedValues) newBrowser() *valueBrowser {
 func (v *browsedValues) add(b *valueBrowser) {
 	if v != nil {
 		v.numbers.merge(&b.numbers)
+		v.hasJSON = v.hasJSON || b.hasJSON
 	}
 }
 
@@ -60,7 +64,11 @@ func (c *facetCounter) browse(s *Scratch, d *datum, times uint64) (onlyTables bo
 	if isFirstOfMessage := *c.n == 1; isFirstOfMessage {
 		c.browser.inMessage.reset()
 	}
-	if d.value == nil || !d.nested() {
+	if d.value == nil {
+		c.browser.hasJSON = c.browser.hasJSON || beginsLikeJSON(d.bytes)
+		return false
+	}
+	if !d.nested() {
 		return false
 	}
 
@@ -91,7 +99,7 @@ func (c *facetCounter) countFields(v *fieldtable.Value, depth byte, times uint64
 	for at := first; scan.Next(); at = scan.Offset() {
 		if c.browser.admitsField(&scan) {
 			name := scan.Name()
-			c.addField(name, [traitBytes]byte{keyField, 0, raw[at-first+1+len(name)], depth}, times)
+			c.addField(name, fieldTraits(raw[at-first+1+len(name)], depth), times)
 		}
 	}
 	return true
@@ -105,8 +113,13 @@ func (b *valueBrowser) admitsField(scan *fieldtable.Scanner) bool {
 	if b.redacted != nil && isNameRedacted(b.redacted, new(scan.Field())) {
 		return false
 	}
-	return b.finder == nil || b.finder.in(scan.Name())
+	return b.finds(scan.Name())
 }
+
+func (b *valueBrowser) finds(name []byte) bool { return b.finder == nil || b.finder.in(name) }
+
+// fieldTraits follow a field's name in its key. depth is how many arrays lie around its table.
+func fieldTraits(tag, depth byte) [traitBytes]byte { return [traitBytes]byte{keyField, 0, tag, depth} }
 
 // rememberedFields bounds lastFields.
 const rememberedFields = 64

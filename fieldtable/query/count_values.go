@@ -11,8 +11,9 @@ import (
 // valueCollector is one worker's share of a scan over the values of an operand.
 type valueCollector struct {
 	operandReader
-	column *columnReader // nil: the operand has none
-	byCode []uint32      // scratch
+	column  *columnReader // nil: the operand has none
+	outline *columnReader // nil but for a field of the body in the sidebar
+	byCode  []uint32      // scratch
 	// add is told of a value that so many messages have.
 	add func(s *Scratch, d *datum, times uint64)
 	// matched counts the messages, with those that have a value, and unreadable those whose value cannot be read.
@@ -48,10 +49,7 @@ func (c *valueCollector) message(m archive.Message) {
 
 // segment adds up codes, and looks at a value once for all messages that have it.
 func (c *valueCollector) segment(g archive.Segment, matches []int32) {
-	var column *archive.Column
-	if c.column != nil {
-		column = c.column.of(g)
-	}
+	column, reader := c.columnOf(g)
 	if column == nil || column.Keyed() {
 		showEach(c, g, matches)
 		return
@@ -74,7 +72,7 @@ func (c *valueCollector) segment(g archive.Segment, matches []int32) {
 		if n := uint64(c.byCode[code]); n > 0 {
 			c.matched += n
 			c.with += n
-			c.add(&c.scratch, c.column.load(column.Value(code)), n)
+			c.add(&c.scratch, reader.load(column.Value(code)), n)
 		}
 	}
 }

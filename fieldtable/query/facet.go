@@ -122,6 +122,9 @@ func (p Parts) facet(ctx context.Context, o *Operand, limit int, forOptions bool
 		newCollector: func(part int, table *heavy.Table[struct{}], columns archive.Columns) *facetCounter {
 			c := &facetCounter{table: table, forOptions: forOptions, browser: browsed.newBrowser()}
 			c.valueCollector = newValueCollector(&p[part], o, columns, c.count)
+			if browsed != nil && c.column != nil && o.IsBodyField() {
+				c.outline = newOutlineReader(&p[part], columns, &o.condition)
+			}
 			return c
 		},
 		done: func(c *facetCounter) {

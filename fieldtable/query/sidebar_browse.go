@@ -45,10 +45,13 @@ func (p Parts) Browse(ctx context.Context, o *Operand, c Choices, want Browsing)
 	f, err := p.facet(ctx, o, maxDistinct, true, browsed)
 	b.facet = &f
 	b.build(c)
-	b.addFields(o, slices.Concat(want.Open, c.Chosen()))
+	if o.IsBodyField() && (browsed.hasJSON || f.Unreadable > 0) { // an object that is cut is unreadable, but has names
+		err = b.sampleFieldsAfterCount(ctx, p, o, err)
+	}
+	b.addFields(o, c)
 
 	b.Range = offered
-	if !isRanged && b.Many && browsed.numbers.isNumbers() {
+	if !isRanged && b.Many && browsed.numbers.isRange() {
 		b.Range = browsed.rangeWith(own)
 	}
 
@@ -62,20 +65,23 @@ func (p Parts) Browse(ctx context.Context, o *Operand, c Choices, want Browsing)
 	return f, b.Options, err
 }
 
-// rangeWithout returns the range of an operand, or nil if its values are few or not all numbers. It needs no second pass.
+// rangeWithout returns the range of an operand, or nil if its values are few or not all numbers or dates. It needs no second pass.
 func (p Parts) rangeWithout(ctx context.Context, o *Operand, own bounds) *Range {
 	browsed := new(browsedValues)
 	f, _ := p.facet(ctx, o, AllOrNone, true, browsed) // the next scan meets the end of ctx too
 
 	b := optionBuilder{facet: &f, browsing: &Browsing{}}
 	b.readValues()
-	if !b.listingOf(b.rankValues()).byCount || !browsed.numbers.isNumbers() {
+	if !b.listingOf(b.rankValues()).byCount || !browsed.numbers.isRange() {
 		return nil
 	}
 	return browsed.rangeWith(own)
 }
 
 func (v *browsedValues) rangeWith(own bounds) *Range {
+	if dates := &v.numbers.dates; dates.isAll() {
+		return &Range{Min: dateText(dates.first), Max: dateText(dates.last), From: own.from, To: own.to, OfDates: true}
+	}
 	return &Range{Min: string(v.numbers.least.text), Max: string(v.numbers.greatest.text), From: own.from, To: own.to}
 }
 
@@ -202,9 +208,23 @@ func (b *optionBuilder) countUnlisted() (n int) {
 }
 
 // opensToFields reports whether a table or an array needs no checkbox. Where types differ, the list of types has one
-// for it, but an operand with [*] has no such list.
+// for it, but an operand with [*] has no such list, nor has a field of the body.
 func (b *optionBuilder) opensToFields(v *countedValue) bool {
-	return b.browsing != nil && v.isContainer() && v.Tag != 0 && (!b.hasEach || len(b.facet.Tags) == 1)
+	switch {
+	case b.browsing == nil || !v.isContainer():
+		return false
+	case v.Tag == 0:
+		return !slices.ContainsFunc(b.facet.Values, v.differsInKind)
+	}
+	return !b.hasEach || len(b.facet.Tags) == 1
+}
+
+// differsInKind is false for null, which "not set" stands for.
+func (v *countedValue) differsInKind(other FacetValue) bool {
+	if other.inArray {
+		return v.Kind != fieldtable.KindArray
+	}
+	return other.Kind != v.Kind && other.Kind != fieldtable.KindVoid
 }
 
 // mayEqualMissed reports whether a literal can select a value that is spelled otherwise, and that a search has

@@ -42,8 +42,10 @@ type Options struct {
 	// Distinct is the number of values and fields that were found, and More of those that are not listed. Both may be too
 	// low if the facet is Bounded or not Complete.
 	Distinct, More int
-	// Range is set if the values are many, and all numbers.
+	// Range is set if the values are many, and all numbers or all dates.
 	Range *Range
+	// Sample is set if the names of Fields come from a sample, as those in bodies do.
+	Sample *BodySample
 }
 
 // Option is a value, a type or "not set". Its Count is the number of messages that Only selects.
@@ -51,6 +53,10 @@ type Option struct {
 	FacetValue
 
 	Unset bool
+	// CountsNull is set with Unset if some of its messages have the operand, with the value null.
+	CountsNull bool
+	// Date is the Text of a timestamp as a date that filters take. It is "" for other values.
+	Date string
 	// Named is set if the filter names it. Ticked is also set if the filter only excludes others.
 	Named, Ticked bool
 	// Condition selects it. It is "" for a value that is too long, which then has no filters either.
@@ -194,6 +200,9 @@ func (b *optionBuilder) addValues(rule listing) {
 		}
 
 		option := b.optionOf(v)
+		if at, isDate := v.datum.date(); isDate {
+			option.Date = dateText(at)
+		}
 		b.Values = slices.DeleteFunc(b.Values, func(earlier Option) bool { return option.term.value != nil && b.covers(option.term, &earlier) })
 		b.Values = append(b.Values, option)
 		v.listed = true
@@ -337,7 +346,7 @@ func (b *optionBuilder) addUnset() {
 		(slices.ContainsFunc(b.own.excluded, term.isUnset) && !slices.ContainsFunc(b.own.excluded, term.isPlainValue))
 	if (count > 0 && !b.searches()) || isNamed {
 		needsCount := (b.hasEach && b.voids+f.Unreadable > 0) || f.Bounded
-		b.Values = append(b.Values, Option{FacetValue: FacetValue{Count: count}, Unset: true, needsCount: needsCount})
+		b.Values = append(b.Values, Option{FacetValue: FacetValue{Count: count}, Unset: true, CountsNull: b.voids > 0, needsCount: needsCount})
 	}
 }
 

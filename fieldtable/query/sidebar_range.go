@@ -8,24 +8,26 @@ import (
 	"strings"
 )
 
-// Range is what the sidebar offers for an operand whose values are all numbers.
+// Range is what the sidebar offers for an operand whose values are all numbers, or all timestamps.
 type Range struct {
 	// Min and Max are the smallest and the largest value, under the filter without this range.
 	Min, Max string
 	// From and To are the bounds that the filter has, or "".
 	From, To string
+	// OfDates is set if Min and Max are dates.
+	OfDates bool
 }
 
 // bounds is a conjunct such as amount >= 100. A bound that it lacks is "".
 type bounds struct{ operand, from, to string }
 
-// boundsOf returns the zero value for anything but >=, <= and BETWEEN with plain numbers.
+// boundsOf returns the zero value for anything but >=, <= and BETWEEN with plain numbers or dates.
 func boundsOf(n node) bounds {
 	c, isCondition := n.(*condition)
 	if !isCondition {
 		return bounds{}
 	}
-	isOther := func(l literal) bool { return l.kind != literalNumber || l.asWord }
+	isOther := func(l literal) bool { return !l.isTime && (l.kind != literalNumber || l.asWord) }
 	if slices.ContainsFunc(comparedLiterals(c.test), isOther) {
 		return bounds{}
 	}
@@ -49,13 +51,20 @@ func boundsOf(n node) bounds {
 func (b bounds) condition() string {
 	switch {
 	case b.from != "" && b.to != "":
-		return b.operand + " BETWEEN " + b.from + " AND " + b.to
+		return b.operand + " BETWEEN " + boundLiteral(b.from) + " AND " + boundLiteral(b.to)
 	case b.from != "":
-		return b.operand + " >= " + b.from
+		return b.operand + " >= " + boundLiteral(b.from)
 	case b.to != "":
-		return b.operand + " <= " + b.to
+		return b.operand + " <= " + boundLiteral(b.to)
 	}
 	return ""
+}
+
+func boundLiteral(bound string) string {
+	if isNumber(bound) {
+		return bound
+	}
+	return Text(bound)
 }
 
 // rangeOf returns the range of an operand, and the places of its conjuncts. Of two lower bounds, the fields show the last.
@@ -82,8 +91,8 @@ func (c Choices) between(subject, from, to string) (string, error) {
 
 	next := bounds{o.text, strings.TrimSpace(from), strings.TrimSpace(to)}
 	for _, bound := range []string{next.from, next.to} {
-		if bound != "" && !isNumber(bound) {
-			return "", errors.New("a range needs numbers, such as 100 or 2.5")
+		if _, isDate := parseTime(bound); bound != "" && !isNumber(bound) && !isDate {
+			return "", errors.New("a range needs numbers, such as 100 or 2.5, or dates, such as 2026-12-01 15:00")
 		}
 	}
 
@@ -105,6 +114,8 @@ type extent struct {
 	least, greatest shownNumber
 	// hasOthers is set once a value was no number.
 	hasOthers bool
+
+	dates dateExtent
 }
 
 // shownNumber has no text before the first value.
@@ -113,16 +124,17 @@ type shownNumber struct {
 	text    []byte
 }
 
-func (e *extent) isNumbers() bool { return !e.hasOthers && e.least.text != nil }
+func (e *extent) isRange() bool { return e.dates.isAll() || (!e.hasOthers && e.least.text != nil) }
 
 // add takes in a value, which is shown as text.
 func (e *extent) add(d *datum, text []byte) {
-	if e.hasOthers || (d.nested() && string(text) == emptyArray) {
+	if (e.hasOthers && e.dates.hasOthers) || (d.nested() && string(text) == emptyArray) {
 		return
 	}
+	e.dates.add(d)
 
 	// A filter compares a timestamp in seconds, whatever unit its digits have.
-	if !d.number() || (d.class == classTime && d.scale != 0) || len(text) >= maxFacetText {
+	if e.hasOthers || !d.number() || (d.class == classTime && d.scale != 0) || len(text) >= maxFacetText {
 		e.hasOthers = true
 		return
 	}
@@ -149,6 +161,7 @@ func (e *extent) include(n shownNumber) {
 }
 
 func (e *extent) merge(other *extent) {
+	e.dates.merge(&other.dates)
 	e.hasOthers = e.hasOthers || other.hasOthers
 	if other.least.text != nil {
 		e.include(other.least)

@@ -100,7 +100,8 @@ func (v ValueSearch) More(listed int) (_ ValueSearch, ok bool) {
 
 // valueSearch ends with its name being closed.
 func (s *State) valueSearch() ValueSearch {
-	isOpen := s.Among.Facet == s.Facet || slices.Contains(s.earlierFacets, s.Among.Facet)
+	isOpen := s.Among.Facet == s.Facet || slices.Contains(s.earlierFacets, s.Among.Facet) ||
+		(s.Among.Facet == AmongBodyFields && s.BodyFields != BodyFieldsClosed)
 	if !isOpen || s.Among.Facet == "" {
 		return ValueSearch{}
 	}

@@ -279,6 +279,18 @@ var parameters = [...]Parameter{
 		values: func(s *State) []string { return s.OpenFacets() },
 	},
 	{
+		Name: "bodyfields", Meaning: "1: the sidebar lists the fields of JSON bodies; 0: not even if no message has headers",
+		Pages: onLists | OnFeed, Values: []string{BodyFieldsOpen, BodyFieldsClosed},
+		read: func(s *State, v string) bool {
+			ok := v == BodyFieldsOpen || v == BodyFieldsClosed
+			if ok {
+				s.BodyFields = v
+			}
+			return ok
+		},
+		write: func(s *State) string { return s.BodyFields },
+	},
+	{
 		Name: "among", Meaning: "the open header that contain and top are for", Pages: onLists | OnFeed,
 		read:  func(s *State, v string) bool { s.Among.Facet = v; return len(v) <= maxFacet },
 		write: func(s *State) string { return s.valueSearch().Facet },

@@ -91,6 +91,9 @@ type State struct {
 	// Among is the search among the values of an open name.
 	Among ValueSearch
 
+	// BodyFields (bodyfields) says whether the sidebar's section Body is open. If it is "", the server decides.
+	BodyFields string
+
 	// Sidebar (sidebar=1) shows the sidebar above the list, in a window that has no room for it beside the list.
 	Sidebar bool
 

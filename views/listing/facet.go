@@ -195,6 +195,9 @@ func depthOf(operand string) (depth int) {
 
 // wholeText is as much of a value as was counted.
 func wholeText(o query.Option) string {
+	if o.Date != "" {
+		return o.Date
+	}
 	if o.Cut {
 		return string(kit.Clip([]byte(o.Text), len(o.Text)-1)) + "…" // the cut may have split a character
 	}
@@ -204,6 +207,8 @@ func wholeText(o query.Option) string {
 // optionLabel names a value for a screen reader.
 func optionLabel(o query.Option) string {
 	switch {
+	case o.CountsNull:
+		return "not set or null"
 	case o.Unset:
 		return "not set"
 	case o.Text == "":

@@ -3,6 +3,7 @@ package listing
 import (
 	"slices"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
@@ -53,7 +54,7 @@ func lineOf(operand string) string {
 	}
 
 	if o, err := query.CompileOperand(operand); err == nil {
-		if table, _ := o.Field(); table != "" {
+		if table, _ := o.Field(); table != "" || o.IsBodyField() {
 			return o.String()
 		}
 	}
@@ -62,7 +63,16 @@ func lineOf(operand string) string {
 
 func (to nameLinks) isOpen(line string) bool { return to.open[line] != "" }
 
-// unlisted returns the open names that have no line among the headers and properties, such as a field of the body.
+// keepingBodyOpen returns the links for the section Body. Once the user has opened a field there, the first message with a
+// header must not close it.
+func (to nameLinks) keepingBodyOpen() nameLinks {
+	links := to.Links
+	links.State.BodyFields = address.BodyFieldsOpen
+	to.values = links.FacetToggles()
+	return to
+}
+
+// unlisted returns the open names that have no line of their own, such as a field whose table is closed.
 func (k KeyList) unlisted(to nameLinks) (lines []string) {
 	for line := range to.open {
 		if !k.lists(line) && !k.listsField(line) {
@@ -73,7 +83,7 @@ func (k KeyList) unlisted(to nameLinks) (lines []string) {
 	return lines
 }
 
-// listsField reports whether an open table has a line for an operand.
+// listsField reports whether an open table or the section Body has a line for an operand.
 func (k KeyList) listsField(line string) bool {
 	isLine := func(field query.Field) bool { return field.Operand == line }
 	for _, f := range k.Facets {
@@ -81,7 +91,7 @@ func (k KeyList) listsField(line string) bool {
 			return true
 		}
 	}
-	return false
+	return k.Body != nil && k.Body.Options != nil && slices.ContainsFunc(k.Body.Options.Fields, isLine)
 }
 
 // facetOf returns the values of an open name, or nil if they were not counted. Only the last one splits the chart.
@@ -108,16 +118,24 @@ func (k KeyList) amongMatches(listed archive.KeyCount) (_ archive.KeyCount, mess
 
 // typesOf returns the types that an open name lists, and else those of the matches.
 func (k KeyList) typesOf(line string, ofMatches map[byte]uint64, to nameLinks) map[byte]uint64 {
-	if f := k.Facets[to.open[line]]; f != nil {
+	if f := k.Facets[to.open[line]]; f != nil && !address.IsBodyField(line) {
 		return f.Tags
 	}
 	return ofMatches
 }
 
+// presenceOf is the filter "has this field". Where its types are only those of a sample, it may be false elsewhere.
+func presenceOf(field query.Field, isSampled bool) string {
+	if isSampled {
+		return query.PresenceCondition(field.Operand, fieldtable.KindBool)
+	}
+	return query.Presence(field.Operand, field.Tags)
+}
+
 // neededKeys leaves out the names that no match has, unless they stand above an open one and keep it in its place.
 func (k KeyList) neededKeys(to nameLinks) []archive.KeyCount {
 	isOpen := func(p offeredProperty) bool { return to.isOpen(p.operand) }
-	if k.Matches == nil || slices.ContainsFunc(k.properties(), isOpen) {
+	if k.Matches == nil || k.ListsBody || slices.ContainsFunc(k.properties(), isOpen) {
 		return k.Keys
 	}
 

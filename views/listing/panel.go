@@ -35,6 +35,9 @@ type KeyList struct {
 	Properties []string
 	// Facets has the values of the open names, by their spelling in the URL.
 	Facets map[string]*Facet
+	// ListsBody says that the section Body is open. Body has its fields, unless there was no time to look for them.
+	ListsBody bool
+	Body      *Facet
 	// Matches are the names of the filter's matches, if Keys and Messages count more messages than those.
 	Matches *query.Names
 	drawn   string // Keys as they are drawn, from Fit; "": not yet

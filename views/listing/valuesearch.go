@@ -14,6 +14,21 @@ import (
 // numberPattern lets the browser refuse what the server would.
 const numberPattern = `\s*[+\-]?(\d+\.?\d*|\.\d+)([eE][+\-]?\d+)?\s*`
 
+// datePattern is looser than the server, which knows many forms. A filter also takes a timestamp's seconds.
+const datePattern = `\s*\d{4}-\d\d-\d\d.*|` + numberPattern
+
+// boundField describes a field of a range.
+type boundField struct{ pattern, title string }
+
+// boundFields returns the fields for the lower and the upper bound.
+func boundFields(r *query.Range) (from, to boundField) {
+	if r.OfDates {
+		const what = "A date, in UTC unless it has a zone; "
+		return boundField{datePattern, what + "the first is " + r.Min}, boundField{datePattern, what + "the last is " + r.Max}
+	}
+	return boundField{numberPattern, "A number; the smallest is " + r.Min}, boundField{numberPattern, "A number; the largest is " + r.Max}
+}
+
 // halfLine is how many digits fit into a field of a range, if both are on one line.
 const halfLine = 10
 
@@ -49,7 +64,7 @@ func (f *Facet) mayLack() bool { return f.Bounded || !f.Complete }
 
 func (f *Facet) searchPlaceholder(options query.Options, search address.ValueSearch) string {
 	noun := "value"
-	if f.Tags['F'] > 0 || len(options.Fields) > 0 {
+	if f.Tags['F'] > 0 || len(options.Fields) > 0 || (options.Sample != nil && len(options.Values) == 0) {
 		noun = "field"
 	}
 

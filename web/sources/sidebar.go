@@ -16,6 +16,15 @@ func (v View) Browse(
 	})
 }
 
+// BrowseBody returns the outermost fields of JSON bodies; see [query.Parts.BrowseBody]. A timeout shows in the facet.
+func (v View) BrowseBody(
+	ctx context.Context, q Query, choices query.Choices, want query.Browsing, limit time.Duration,
+) (query.Facet, query.Options, error) {
+	return v.options(ctx, q, limit, func(ctx context.Context, p query.Parts) (query.Facet, query.Options, error) {
+		return p.BrowseBody(ctx, choices, want)
+	})
+}
+
 // Options returns the checkboxes of an operand; see [query.Parts.Options]. A timeout shows in the facet.
 func (v View) Options(
 	ctx context.Context, q Query, of *query.Operand, choices query.Choices, limit time.Duration,

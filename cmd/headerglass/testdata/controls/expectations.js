@@ -303,6 +303,11 @@ const filtering = [
     holds: (before, now, { context: wasOpen }) => (wasOpen ? $$(".facet").length < before.url.split("facet=").length - 1 : $("#facet > .values")),
   },
   {
+    name: "body fields", label: /^Fields of JSON bodies$|^Close the fields of JSON bodies$/, context: (link) => link.ariaExpanded === "true",
+    does: "the fields of bodies, or none if they were shown",
+    holds: (_, __, { context: wasOpen }) => (wasOpen ? !$("#body-names") : $("#body-names > .values")),
+  },
+  {
     name: "find a name", label: /^Find a header/, sample: () => "custom",
     does: "only the names with that text",
     holds: (_, now, { typed }) => $$("#names > ul > li > .has bdi").filter(isOnScreen).map(textOf).every((name, _, all) => all.length && name.toLowerCase().includes(typed)),

@@ -41,8 +41,13 @@ const (
 // no further than it must. Of several members with one name, the first counts. A path that meets a string which
 // holds JSON goes on into it. A Value is valid during the call.
 func (d *Decoder) Find(text Text, path []Step, visit func(Value) (more bool)) Outcome {
+	return d.run(search{}, text, path, visit)
+}
+
+func (d *Decoder) run(search search, text Text, path []Step, visit func(Value) bool) Outcome {
 	d.begin(text.Bytes)
-	search := search{d: &d.tokenizer, end: int64(len(text.Bytes))}
+	search.d = &d.tokenizer
+	search.end = int64(len(text.Bytes))
 	if text.Whole {
 		search.end = -1
 	}
@@ -67,6 +72,8 @@ type search struct {
 	end int64 // where truncated text ends; -1 if it is whole
 	// done is set when there is no reason to read on, and failed if that reason is an error.
 	done, failed bool
+	// members is set for [Decoder.Members].
+	members *memberList
 }
 
 func (s *search) check(err error) bool {
@@ -88,7 +95,9 @@ func (s *search) skip() {
 func (s *search) descend(path []Step, consume bool, visit func(Value) bool) {
 	tokens := &s.d.tokens
 	if len(path) == 0 {
-		if v, ok := s.value(); ok {
+		if s.members != nil {
+			s.listMembers()
+		} else if v, ok := s.value(); ok {
 			s.done = !visit(v)
 		}
 		return
@@ -140,7 +149,7 @@ func (s *search) descendIntoString(path []Step, visit func(Value) bool) {
 	if s.d.embedded == nil {
 		s.d.embedded = new(tokenizer)
 	}
-	inner := search{d: s.d.embedded, end: -1}
+	inner := search{d: s.d.embedded, end: -1, members: s.members}
 	inner.d.begin(v.Text)
 	inner.descend(path, false, visit)
 	s.done, s.failed = inner.done, inner.failed
