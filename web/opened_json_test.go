@@ -51,7 +51,8 @@ func (f *fixture) jsonFields(link string) (fields []string) {
 		}
 		button := find(line, "class", "copy js")
 		copied, isInline := attr(button, "data-text")
-		if from, _ := attr(button, "data-url"); !isInline {
+		if !isInline {
+			from, _ := attr(button, "data-url")
 			copied = string(f.get(from).want(http.StatusOK).body)
 		}
 		fields = append(fields, fmt.Sprint(path, " ", colour, " ", copied))
@@ -95,24 +96,16 @@ func TestLongJSONHasToolsAsFarAsItIsShown(t *testing.T) {
 		return []byte(`{"text":"` + long + `","n":[` + strings.Repeat(`"0123456789012345678901234567890123456789",`, n) + `1]}`)
 	}
 
-	for _, c := range []struct {
-		name, link string
-		body       []byte
-		want       int
-	}{
-		{"its start", "/m/1", numbers(250), 39},
-		{"all of it", "/m/1?more=1", numbers(250), 253},
-		{"a body that was cut", "/m/1", numbers(5000), 199},
-	} {
-		got := fixtureWith(t, []message{{body: c.body}}).jsonFields
-		if c.name == "a body that was cut" { // its array has no end, and so cannot be copied or compared
-			page := fixtureWith(t, []message{{body: c.body}}).get(c.link).wantText("As JSON", "These are the first 200 lines")
-			if n := bytes.Count(page.body, []byte(`data-path="$body`)); n != c.want {
-				t.Errorf("%s: got %d fields, want %d", c.name, n, c.want)
-			}
-		} else if fields := got(c.link); len(fields) != c.want || fields[0] != "$body.text vS "+long {
-			t.Errorf("%s: got %d fields from %q, want %d from the long text", c.name, len(fields), fields[0], c.want)
+	f := fixtureWith(t, []message{{body: numbers(250)}})
+	for link, want := range map[string]int{"/m/1": 39, "/m/1?more=1": 253} {
+		if fields := f.jsonFields(link); len(fields) != want || fields[0] != "$body.text vS "+long {
+			t.Errorf("%s: got %d fields from %q, want %d from the long text", link, len(fields), fields[0], want)
 		}
+	}
+
+	cut := fixtureWith(t, []message{{body: numbers(5000)}}).get("/m/1").wantText("As JSON", "These are the first 200 lines")
+	if got := bytes.Count(cut.body, []byte(`data-path="$body`)); got != 199 {
+		t.Errorf("of a body that was cut: got %d fields, want 199", got)
 	}
 }
 
