@@ -69,7 +69,7 @@ export async function complete() {
 function brush(down, svg) {
   if (down.button) return;
   down.preventDefault();
-  const { start, step, n, url } = svg.dataset;
+  const { start, step, n, url, noTime, timedUrl } = svg.dataset;
   const box = svg.getBoundingClientRect();
   const at = (event) => Math.min(Math.max(Math.floor(((event.clientX - box.left) / box.width) * n), 0), n - 1);
   const first = at(down);
@@ -95,7 +95,9 @@ function brush(down, svg) {
   svg.onpointercancel = stop;
   svg.onpointerup = () => {
     stop();
-    const target = new URL(url, location);
+    // A range would also select the messages without a time that were read during it.
+    const [firstRead, lastRead] = noTime?.split(" ").map(Number) ?? [];
+    const target = new URL(from <= lastRead && to >= firstRead ? timedUrl : url, location);
     target.searchParams.set("from", new Date(+start + from * step).toISOString());
     target.searchParams.set("to", new Date(+start + (to + 1) * step).toISOString());
     showList(target);

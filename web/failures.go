@@ -39,6 +39,11 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 		Truncated: found.Truncated, Unrecorded: found.Unrecorded,
 		TimedOut: found.TimedOut(), Unexplained: !found.Explained, Complete: found.Coverage.Why == "",
 	}
+	inQueue := req.Query
+	inQueue.Filter, _ = withoutLeft(&req, inQueue.Filter)
+	if p.NoTime, err = req.View.CountNoTime(r.Context(), inQueue, failures.Failed, failuresTime); err != nil {
+		return err
+	}
 	p.Title, p.Section = "Failures", shell.SectionFailures
 	p.Current = s.stillCurrent(current, req.View, p.Broker)
 	p.Reminders = s.reminders(r)
@@ -63,6 +68,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 
 // findFailures groups the matches of q that are still in their queue, unless the request asks for others too.
 func findFailures(ctx context.Context, req *params.Request, q sources.Query, explain bool) (sources.Failures, error) {
+	q = omittingNoTime(q)
 	q.Filter, _ = withoutLeft(req, q.Filter)
 	found, err := req.View.Failures(ctx, q, failuresTime)
 	if err == nil && !req.View.Explained(q, &found) && explain {

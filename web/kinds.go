@@ -28,6 +28,7 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	limit := s.kindsLimit(&req)
+	req.Query = omittingNoTime(req.Query)
 	of, against, err := sides(&req)
 	if err != nil {
 		return err
@@ -53,6 +54,9 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	} else if p.Deaths, err = req.View.DeathsOf(r.Context(), of, limit); err != nil {
 		return err
 	}
+	if p.NoTime, err = req.View.CountNoTime(r.Context(), req.Query, "", limit); err != nil {
+		return err
+	}
 	p.Rise = req.View.RiseOf(r.Context(), req.Query, limit)
 	p.Oldest, p.Newest = req.View.SpanOn(r.Context(), req.Query, limit)
 	return s.render(w, r, http.StatusOK, kinds.Document(p))
@@ -75,8 +79,12 @@ func sides(req *params.Request) (of sources.Query, against *sources.Query, err e
 			return of, nil, params.Invalid("against", "The filter to compare with is not valid: "+err.Error()+".")
 		}
 	case !req.Since.IsZero():
-		if of, err = side(req, req.Q, req.Since, req.To); err == nil {
-			other, err = side(req, req.Q, req.From, req.Since)
+		timed := req.Q
+		if req.Query.OmitNoTime && req.View.HasNoTime() { // they are on neither side
+			timed = query.Conjoin(timed, query.WithTime)
+		}
+		if of, err = side(req, timed, req.Since, req.To); err == nil {
+			other, err = side(req, timed, req.From, req.Since)
 		}
 		if err != nil {
 			return of, nil, params.Invalid("since", "The filter is too long to compare by this clock.")
@@ -95,6 +103,7 @@ func side(req *params.Request, filter string, from, to time.Time) (sources.Query
 	}
 	q, err := text.Compile()
 	q.Dialect = req.Query.Dialect
+	q.OmitNoTime = req.Query.OmitNoTime
 	return q, err
 }
 

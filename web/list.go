@@ -113,7 +113,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (err error) {
 	// What is clicked on replaces a filter that cannot be added to.
 	p.Links.State.Q, p.Links.State.Facet = "", ""
-	sum := summary{Summary: sources.Summary{Names: req.View.AllNames(), Histogram: req.View.Traffic(req.Query)}}
+	sum := summary{Summary: sources.Summary{Names: req.View.AllNames(), Histogram: req.View.Traffic(omittingNoTime(req.Query))}}
 	p.Chart = chart(sum, req)
 	p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
 	p.List.Empty = listing.EmptyNoMatch
@@ -162,7 +162,7 @@ func (s *Server) showSummary(ctx context.Context, p *listing.Page, req params.Re
 	switch {
 	case errors.Is(err, budget.ErrBusy):
 		// The page asks again by itself; until then it has what costs nothing.
-		sum = summary{Summary: sources.Summary{Names: v.AllNames(), Histogram: v.Traffic(req.Query)}}
+		sum = summary{Summary: sources.Summary{Names: v.AllNames(), Histogram: v.Traffic(omittingNoTime(req.Query))}}
 		sum.Names.Complete, sum.Histogram.Complete = false, false
 	case err != nil:
 		return err

@@ -52,7 +52,13 @@ func countMatches(ctx context.Context, req *params.Request, splits bool, limit t
 	if splits && req.Facet != "" {
 		split, _ = query.CompileOperand(req.Facet) // countFacet says what is wrong with it
 	}
-	return req.View.SplitSummary(ctx, req.Query, split, limit)
+	return req.View.SplitSummary(ctx, omittingNoTime(req.Query), split, limit)
+}
+
+// omittingNoTime is q as pages count it over time. The API counts every message by its $time.
+func omittingNoTime(q sources.Query) sources.Query {
+	q.OmitNoTime = true
+	return q
 }
 
 // summaryOfPage is the summary of a page with what was found. Where these are all that match, they
@@ -62,7 +68,7 @@ func (s *Server) summaryOfPage(
 ) (summary, error) {
 	whole := !req.Query.Filter.MatchesAll() && !req.Damaged && req.Facet == "" &&
 		req.Query.Order == nil && req.Query.Clock == nil && req.Query.Under == nil && req.Query.Over == nil &&
-		req.From.IsZero() && req.To.IsZero()
+		req.From.IsZero() && req.To.IsZero() && !v.HasNoTime()
 	if whole {
 		if counted, ok := v.Whole(found); ok {
 			sum := summary{Summary: counted}
@@ -75,7 +81,10 @@ func (s *Server) summaryOfPage(
 
 // chart is the histogram of a summary as a page draws it.
 func chart(sum summary, req params.Request) listing.Histogram {
-	return listing.Histogram{Histogram: histogramAsShown(sum.Histogram, sum.facets[req.Facet]), Filtered: sum.Filtered, From: req.From, To: req.To}
+	return listing.Histogram{
+		Histogram: histogramAsShown(sum.Histogram, sum.facets[req.Facet]), Filtered: sum.Filtered, From: req.From, To: req.To,
+		Now: req.View.Time(),
+	}
 }
 
 // maxKeys is how many header names the panel shows.

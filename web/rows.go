@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
@@ -71,6 +72,7 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 		r.Violates, _ = agreed.Violates(m, req.DialectOf(m))
 	}
 	r.Said = clockTime(m, &req, scratch)
+	r.SaysRead = req.Clock == address.ClockEvent && !scratch.RecordsTime(m, req.DialectOf(m))
 	return r
 }
 

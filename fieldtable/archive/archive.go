@@ -58,6 +58,7 @@ func (c Config) withDefaults() Config {
 	c.Origin.redacts = c.Redact != nil
 	c.Origin.left = new(atomic.Pointer[func(uint64) bool])
 	c.Origin.skipped = new(atomic.Pointer[func(Message) string])
+	c.Origin.noTime = new(noTimeMarks)
 	c.BodyLimit = max(cmp.Or(c.BodyLimit, DefaultBodyLimit), 0)
 	if c.Dialect == nil {
 		c.Dialect = fieldtable.Lenient()

@@ -20,6 +20,7 @@ type Origin struct {
 	redacts bool                                   // the archive has a Config.Redact
 	left    *atomic.Pointer[func(seq uint64) bool] // see Archive.MarkLeft
 	skipped *atomic.Pointer[func(Message) string]  // see Archive.MarkSkipped
+	noTime  *noTimeMarks                           // see Archive.MarkNoTime
 }
 
 // Redacts reports whether the archive that the messages are in has a Config.Redact. o may be nil.

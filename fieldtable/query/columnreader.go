@@ -54,7 +54,7 @@ func columnable(c *condition) bool {
 	}
 	if c.prop != nil {
 		switch c.prop.name {
-		case "received", "seq", "delivery_tag", "left", "skipped", "time", "failure.time", "failure.stack":
+		case "received", "seq", "delivery_tag", "left", "skipped", "no_time", "time", "failure.time", "failure.stack":
 			return false
 		}
 		return c.prop.kind != propertyPresence

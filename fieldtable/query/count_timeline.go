@@ -22,9 +22,19 @@ type Timeline struct {
 	First, Last time.Time
 	// Bars has a count for each interval of the Axis that was asked for.
 	Bars []uint64
+	// NoTime is those of Count that are in no bar. If that is all of them, First and Last are zero.
+	NoTime NoTime
 }
 
-func (t *Timeline) note(at time.Time, axis Axis) {
+// HasTimes reports whether First and Last are set.
+func (t *Timeline) HasTimes() bool { return t.Count > t.NoTime.Count }
+
+// note adds m at a time, which is zero if m is omitted.
+func (t *Timeline) note(m *archive.Message, at time.Time, axis Axis) {
+	if at.IsZero() {
+		t.Add(Timeline{Count: 1, NoTime: noTimeOf(m)})
+		return
+	}
 	t.addInstants(&storedInstants{count: 1, first: at, last: at}, axis)
 }
 
@@ -33,14 +43,15 @@ func (t *Timeline) Add(other Timeline) {
 	if other.Count == 0 {
 		return
 	}
-	if t.Count == 0 || other.First.Before(t.First) {
+	if other.HasTimes() && (!t.HasTimes() || other.First.Before(t.First)) {
 		t.First = other.First
 	}
-	if t.Count == 0 || other.Last.After(t.Last) {
+	if other.HasTimes() && (!t.HasTimes() || other.Last.After(t.Last)) {
 		t.Last = other.Last
 	}
 	t.Count += other.Count
-	if t.Bars == nil {
+	t.NoTime.add(other.NoTime)
+	if len(t.Bars) == 0 {
 		t.Bars = make([]uint64, len(other.Bars))
 	}
 	for i, n := range other.Bars {
@@ -56,7 +67,7 @@ func (q *Filter) Timeline(ctx context.Context, s archive.Snapshot, r PageRequest
 		part := new(Timeline)
 		parts = append(parts, part)
 		index := r.index(columns)
-		return r.visitEach(func(s *Scratch) { part.note(s.eventTime(), axis) },
+		return r.visitEach(func(s *Scratch) { part.note(&s.message, r.timeOf(s), axis) },
 			func(g archive.Segment) bool { return part.addSummary(index.section(g, sectionTime), axis) })
 	})
 	var all Timeline
@@ -164,7 +175,7 @@ func (r *PageRequest) visitEach(visit func(*Scratch), whole func(archive.Segment
 func (c *eachMessage) shape(uint16, uint64) bool { return false }
 
 func (c *eachMessage) segment(g archive.Segment, matches []int32) {
-	if c.whole == nil || len(matches) < g.Len() || !c.whole(g) {
+	if c.whole == nil || len(matches) < g.Len() || c.request.omitsSome(g) || !c.whole(g) {
 		showEach(c, g, matches)
 	}
 }

@@ -144,7 +144,7 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 		table: heavy.New(max(maxCauses, limit), func(into, from *CauseGroup) { into.Add(from) }),
 		newCollector: func(part int, table *heavy.Table[CauseGroup], columns archive.Columns) *causeCounter {
 			r := &p[part].Request
-			c := &causeCounter{table: table, part: part, axis: axis, index: r.index(columns)}
+			c := &causeCounter{request: r, table: table, part: part, axis: axis, index: r.index(columns)}
 			c.grouper = newGrouper(by, r)
 			c.collector = r.visitEach(c.note, c.addSummary)
 			if by != nil { // summaries know causes only
@@ -177,6 +177,7 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 // causeCounter is one worker's share.
 type causeCounter struct {
 	collector
+	request         *PageRequest
 	table           *heavy.Table[CauseGroup]
 	part            int
 	axis            Axis
@@ -205,7 +206,7 @@ func (c *causeCounter) note(s *Scratch) {
 	for _, key := range c.grouper.keys(s) {
 		if e := c.table.Add(key, 1); e != nil {
 			e.Payload.Part = c.part
-			e.Payload.note(s, s.eventTime(), c.axis)
+			e.Payload.note(s, c.request.timeOf(s), c.axis)
 			if byCause {
 				e.Payload.addText(s.cause().Masked, s.cause().Text)
 			}
@@ -213,12 +214,12 @@ func (c *causeCounter) note(s *Scratch) {
 	}
 }
 
-// note adds the current message, whose $time is at.
+// note adds the current message, whose $time is at, or zero if it is omitted.
 func (g *CauseGroup) note(s *Scratch, at time.Time, axis Axis) {
 	if g.isLatest(at, s.message.Seq()) {
 		g.Example = s.message.Seq()
 	}
-	g.Timeline.note(at, axis)
+	g.Timeline.note(&s.message, at, axis)
 	g.addReason(s.failed.failure.Reason)
 	if name := s.failureReader().Publisher(); name != nil {
 		g.addPublisher(name, 1)

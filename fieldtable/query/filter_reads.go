@@ -36,10 +36,10 @@ func (q *Filter) Properties() (names []string) {
 }
 
 // Repeatable reports whether a stored message always gets the same verdict. It does not if the filter reads the clock,
-// $left or $skipped.
+// $left, $skipped or $no_time.
 func (q *Filter) Repeatable() bool {
 	text := strings.ToUpper(q.text)
-	changes := func(name string) bool { return name == "$left" || name == "$skipped" }
+	changes := func(name string) bool { return name == "$left" || name == "$skipped" || name == "$no_time" }
 	return !strings.Contains(text, "NOW(") && !strings.Contains(text, "UTC(") && !slices.ContainsFunc(q.Properties(), changes)
 }
 

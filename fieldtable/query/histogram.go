@@ -20,8 +20,10 @@ type Histogram struct {
 	// Other has the messages with another value, None those without any.
 	Series      []Series
 	Other, None []uint64
-	Matched     uint64
-	Complete    bool
+	// NoTime is those of Matched that are in no bar.
+	NoTime   NoTime
+	Matched  uint64
+	Complete bool
 	Explain
 }
 
@@ -81,7 +83,7 @@ func (p Parts) Histogram(ctx context.Context, bars int, split *Operand, series i
 	found, err := tally[[]uint64, *histogramCounter]{
 		table: heavy.New(maxSeries, func(into, from *[]uint64) { addAll(*into, *from) }),
 		newCollector: func(part int, table *heavy.Table[[]uint64], columns archive.Columns) *histogramCounter {
-			c := &histogramCounter{start: h.Start, width: h.Width, counts: make([]uint64, n), series: table}
+			c := &histogramCounter{request: &p[part].Request, start: h.Start, width: h.Width, counts: make([]uint64, n), series: table}
 			c.seconds = newSecondsReader(columns)
 			if split != nil {
 				c.split(split, &p[part], columns)
@@ -91,9 +93,11 @@ func (p Parts) Histogram(ctx context.Context, bars int, split *Operand, series i
 		done: func(c *histogramCounter) {
 			addAll(h.Counts, c.counts)
 			addAll(h.None, c.none)
+			h.NoTime.add(c.noTime)
 		},
 	}.run(ctx, p)
 	h.Explain, h.Complete = found.explain, err == nil
+	h.Matched = h.NoTime.Count
 	for _, n := range h.Counts {
 		h.Matched += n
 	}
@@ -164,6 +168,10 @@ type histogramCounter struct {
 	operand   *operandReader
 	bar       int
 
+	request *PageRequest
+	noTime  NoTime
+	timed   []int32 // scratch
+
 	seconds *secondsReader
 	column  *columnReader // of operand; nil: it has none
 	// Scratch, by code: the bar of a second, -1 where it has none; the bars of a value, nil until a
@@ -200,6 +208,14 @@ func (c *histogramCounter) barsOf(s *Scratch, d *datum, n uint64) []uint64 {
 
 // segment adds up the bars of the seconds in the segment, and looks at a value once.
 func (c *histogramCounter) segment(g archive.Segment, matches []int32) {
+	if c.request.omitsSome(g) {
+		var omitted NoTime
+		c.timed, omitted = partByTime(g, matches, c.timed[:0])
+		c.noTime.add(omitted)
+		if matches = c.timed; len(matches) == 0 {
+			return
+		}
+	}
 	oldest, newest := g.Received()
 	if bar := c.barAt(oldest); bar >= 0 && bar == c.barAt(newest) && c.operand == nil {
 		c.counts[bar] += uint64(len(matches))
@@ -277,6 +293,10 @@ func (c *histogramCounter) shape(uint16, uint64) bool { return false }
 
 func (c *histogramCounter) message(m archive.Message) {
 	if c.bar = c.barAt(m.Received()); c.bar < 0 {
+		return
+	}
+	if c.request.omits(&m) {
+		c.noTime.add(noTimeOf(&m))
 		return
 	}
 	c.counts[c.bar]++

@@ -259,7 +259,7 @@ func addBars[T uint32 | uint64](bars []T, t *storedInstants, axis Axis) {
 }
 
 func (t *Timeline) addInstants(times *storedInstants, axis Axis) {
-	if t.Bars == nil {
+	if len(t.Bars) == 0 {
 		t.Bars = make([]uint64, axis.Bars)
 	}
 	t.Add(Timeline{Count: times.count, First: times.first, Last: times.last})

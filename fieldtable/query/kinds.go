@@ -97,6 +97,7 @@ func (p Parts) Kinds(ctx context.Context, second Parts, clock *Operand, axis Axi
 		newCollector: func(part int, table *heavy.Table[Kind], columns archive.Columns) *kindCounter {
 			c := newKindCounter(&both[part].Request, both[part].Snapshot, columns)
 			c.table, c.axis, c.part, c.second = table, axis, part, part >= len(p)
+			c.request = &both[part].Request
 			if clock != nil {
 				c.clock = newClockReader(clock, &both[part].Request)
 			}
@@ -155,6 +156,7 @@ type kindCounter struct {
 	columns  [kindProperties]*columnReader
 	seconds  *secondsReader
 	clock    *clockReader // nil: the time of receipt
+	request  *PageRequest
 	layouts  archive.LayoutReader
 	index    indexReader
 	axis     Axis
@@ -230,7 +232,9 @@ func (c *kindCounter) message(m archive.Message) {
 	c.readName(m)
 	if e := c.count(shape, 1); e != nil {
 		at := m.Received()
-		if c.clock != nil {
+		if c.request.omits(&m) {
+			at = time.Time{}
+		} else if c.clock != nil {
 			at = c.clock.read(m)
 		}
 		c.add(&e.Payload, m.Seq(), at.Truncate(time.Second), m.Marks().Damaged)
@@ -296,7 +300,7 @@ func (c *kindCounter) addInstants(k *Kind, newest uint64, received *storedInstan
 
 // segment looks at a value once for all messages that have it.
 func (c *kindCounter) segment(g archive.Segment, matches []int32) {
-	if c.clock != nil { // summaries and columns have the time of receipt only
+	if c.clock != nil || c.request.omitsSome(g) { // summaries and columns have the time of receipt only
 		showEach(c, g, matches)
 		return
 	}

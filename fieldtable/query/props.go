@@ -71,6 +71,9 @@ func properties() []property {
 		fact("skipped", propertyBool, "not counted among all dead letters, such as a twin outside its home queue", func(m *archive.Message, d *datum) {
 			*d = datum{class: classBool, bool: m.Skipped() != ""}
 		}),
+		fact("no_time", propertyBool, "it records no time, and was waiting when its queue was first read", func(m *archive.Message, d *datum) {
+			*d = datum{class: classBool, bool: hasNoTime(m)}
+		}),
 		fact(
 			"received",
 			propertyTime,

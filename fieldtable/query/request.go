@@ -24,6 +24,8 @@ type PageRequest struct {
 	// ArchiveDialect is the one the archive was made with; nil: Lenient. Where it
 	// is not Dialect, shapes cannot be used and every message is read.
 	ArchiveDialect *fieldtable.Dialect
+	// OmitNoTime keeps the messages that have no time out of bars, and of first and last times. They still match.
+	OmitNoTime bool
 
 	// The rest is for Page and Top only.
 

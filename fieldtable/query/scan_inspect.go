@@ -22,6 +22,8 @@ type Inspection struct {
 	// Time is $time. Recorded is false if that is the time of arrival.
 	Time     time.Time
 	Recorded bool
+	// NoTime is set if the request omits the message from counts over time. Time then says nothing about it.
+	NoTime bool
 
 	scratch *Scratch
 	message archive.Message // as it is stored
@@ -41,6 +43,7 @@ func (p Parts) Inspect(ctx context.Context, by *Operand, groups []Cause, newVisi
 		part := &p[i]
 		_, err := part.Filter.scan(ctx, part.Snapshot, part.Request, func(archive.Columns) collector {
 			w := &inspector{visit: newVisitor(), by: by, grouper: newGrouper(by, &part.Request), indexes: indexes, known: map[string]int{}}
+			w.request = &part.Request
 			w.collector = part.Request.visitEach(w.inspect, nil)
 			return w
 		})
@@ -54,6 +57,7 @@ func (p Parts) Inspect(ctx context.Context, by *Operand, groups []Cause, newVisi
 // inspector is one worker of Inspect.
 type inspector struct {
 	collector
+	request *PageRequest
 	current Inspection
 	visit   func(*Inspection)
 	by      *Operand
@@ -82,6 +86,7 @@ func (w *inspector) inspect(s *Scratch) {
 	i.Queue = nil
 	i.Exchange = s.message.Exchange()
 	i.RoutingKey = s.message.RoutingKey()
+	i.NoTime = w.request.omits(&i.message)
 	i.Time = s.recordedTime()
 	if i.Recorded = !i.Time.IsZero(); !i.Recorded {
 		i.Time = s.message.Received()

@@ -92,6 +92,8 @@ const (
 // when says the trend of a cause in a few words.
 func (c clock) when(g *Group, explained bool) string {
 	switch since, until := g.hot(); {
+	case !g.HasTimes() && g.Count > 0:
+		return "no time"
 	case !until.IsZero():
 		return c.cellBetween(since, until)
 	case g.New:

@@ -24,6 +24,8 @@ type Page struct {
 	Matched, Failed, Other uint64
 	// Truncated and Unrecorded are those of [query.Causes].
 	Truncated, Unrecorded uint64
+	// NoTime counts the failures that have no time.
+	NoTime query.Count
 	// TimedOut says that some stored messages were not searched.
 	TimedOut bool
 	// Axis is the time that the bars of the groups cover.
@@ -31,6 +33,9 @@ type Page struct {
 	// Unexplained is set while the groups lack their trends and explanations, and Complete if every message was read.
 	Unexplained, Complete bool
 }
+
+// Failed is the condition for the messages that record a failure.
+const Failed = "$failure.reason IS NOT NULL"
 
 // Group is the messages of one cause.
 type Group struct {
@@ -258,7 +263,9 @@ func (p *Page) note() string {
 	}
 	var all query.Timeline
 	for i := range p.Groups {
-		all.Add(query.Timeline{Count: 1, First: p.Groups[i].First, Last: p.Groups[i].Last})
+		if g := &p.Groups[i]; g.HasTimes() {
+			all.Add(query.Timeline{Count: 1, First: g.First, Last: g.Last})
+		}
 	}
 	if all.Count > 0 {
 		text += ", " + newClock(&p.Frame).days(all.First, all.Last)

@@ -77,6 +77,8 @@ func lead(p *CausePage, c clock) (s sentence) {
 		s.say(after)
 	}
 	switch since, until := p.hot(); {
+	case !p.HasTimes():
+		s.say("These messages do not record when they failed.")
 	case p.New && until.IsZero():
 		say("This is new since ", c.at(since), ".")
 	case p.New:

@@ -82,5 +82,8 @@ func (c Change) link(p Page) string {
 		links.State.Q, links.State.Key = links.State.Against, ""
 	}
 	links.State.Since = time.Time{}
+	if p.NoTime.Matched > 0 && links.State.Against == "" {
+		return links.And(query.Conjoin(c.Filter, query.WithTime))
+	}
 	return links.And(c.Filter)
 }

@@ -39,6 +39,8 @@ type Page struct {
 	Width          time.Duration
 	// Rise is when the messages became more frequent, or zero.
 	Rise time.Time
+	// NoTime counts the matches that have no time.
+	NoTime query.Count
 }
 
 // Kind is messages with the same publisher, exchange, type and layout.
@@ -62,7 +64,7 @@ func (t *Tally) add(other Tally) {
 	t.Count += other.Count
 	t.Against += other.Against
 	t.Damaged += other.Damaged
-	if t.First.IsZero() || other.First.Before(t.First) {
+	if t.First.IsZero() || (!other.First.IsZero() && other.First.Before(t.First)) {
 		t.First = other.First
 	}
 	if other.Last.After(t.Last) {
@@ -229,6 +231,13 @@ func moment(t time.Time, span time.Duration, zone *time.Location) string {
 		layout = "15:04:05"
 	}
 	return t.In(zone).Format(layout)
+}
+
+// noTimeLink leads to the messages that have no time. This page also counts those that have left their queue.
+func (p Page) noTimeLink() string {
+	links := p.Links.WithLeft(p.Links.State.Left || p.Broker.Left > 0)
+	links.State.Since = time.Time{}
+	return links.And(query.WithoutTime)
 }
 
 // since is the moment that the page compares at.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 )
 
@@ -18,13 +19,62 @@ type Histogram struct {
 	Filtered bool
 	// From and To are the time range asked for, drawn as a band; zero = open.
 	From, To time.Time
+	// Now decides whether times need a date.
+	Now time.Time
 }
 
 // start is when bar i begins.
 func (h Histogram) start(i int) time.Time { return h.Start.Add(time.Duration(i) * h.Width) }
 
 // InPart reports whether the time limit ended the count, so that bars are too low.
-func (h Histogram) InPart() bool { return len(h.Counts) > 0 && !h.Complete }
+func (h Histogram) InPart() bool { return (len(h.Counts) > 0 || h.NoTime.Count > 0) && !h.Complete }
+
+// hasBars is false where there is nothing to draw, as when no message has a time.
+func (h Histogram) hasBars() bool { return len(h.Counts) > 1 && (h.NoTime.Count == 0 || peak(h) > 0) }
+
+// endText writes the first or the last time of the chart. It has a date unless the whole chart is of today.
+func (h Histogram) endText(t time.Time, loc *time.Location) string {
+	date := func(t time.Time) string { return t.In(loc).Format(time.DateOnly) }
+	switch today := date(h.Now); {
+	case date(h.Start) == today && date(h.start(len(h.Counts))) == today:
+		return t.In(loc).Format(time.TimeOnly)
+	case h.Width < time.Minute:
+		return kit.ZonedTime(t, loc, kit.ToSecond)
+	}
+	return kit.ZonedTime(t, loc, kit.ToMinute)
+}
+
+// noTimeLink leads to the messages that the chart has left out.
+func (h Histogram) noTimeLink(links address.Links) string {
+	isRanged := !h.From.IsZero() || !h.To.IsZero()
+	if isRanged && links.State.ClockPath() == "$received" { // this chart also has what surrounds the range
+		links.State.From, links.State.To = h.Start, h.start(len(h.Counts))
+	}
+	return links.And(query.WithoutTime)
+}
+
+// noTimeBars returns the first and the last bar in whose time those messages were read. A range selects them by that
+// time, so the links of these bars have to exclude them. ok is false if there is no such bar.
+func (h Histogram) noTimeBars() (first, last int, ok bool) {
+	if h.NoTime.Count == 0 || h.NoTime.To.Before(h.Start) || !h.NoTime.From.Before(h.start(len(h.Counts))) {
+		return 0, 0, false
+	}
+	return int(h.NoTime.From.Sub(h.Start) / h.Width), int(h.NoTime.To.Sub(h.Start) / h.Width), true
+}
+
+// barLink leads to the messages of a bar.
+func (h Histogram) barLink(bar int, links address.Links) string {
+	if first, last, ok := h.noTimeBars(); ok && bar >= first && bar <= last {
+		return withTime(links, h.start(bar), h.start(bar+1))
+	}
+	return links.Between(h.start(bar), h.start(bar+1))
+}
+
+// withTime leads to the messages of a range that have a time.
+func withTime(links address.Links, from, to time.Time) string {
+	links.State.From, links.State.To = from, to
+	return links.And(query.WithTime)
+}
 
 // chartHeight is the height of the tallest bar, in the chart's own units.
 const chartHeight = 40

@@ -85,6 +85,7 @@ type Row struct {
 	Seq         uint64
 	Received    time.Time
 	Said        *time.Time // shown instead, zero where the message says none; nil: Received is shown
+	SaysRead    bool       // Said is only the time of reading
 	Exchange    []byte
 	RoutingKey  []byte
 	Method      wire.Method // drawn where it is not basic.deliver

@@ -14,6 +14,10 @@ type delivered struct {
 	recent *recent      // drain; with a history the recorder's
 	stream *streamPosition
 
+	// These are nil unless a queue is read into an archive.
+	waiting *waitingMessages
+	noTime  *noTimeMarker
+
 	// storing is held while a message is stored by a queue's reader or its copy, which share print and seen.
 	storing *sync.Mutex
 }
@@ -35,6 +39,10 @@ func newDelivered(cfg Config) *delivered {
 		m.stream.gaps.log = cfg.Logger
 	case source.Drain:
 		m.print, m.recent = newFingerprint(), newRecent(MaxWindow+1)
+	}
+	if cfg.Mode.Shared() && cfg.Writer == nil {
+		m.waiting = &waitingMessages{drains: cfg.Mode == source.Drain}
+		m.noTime = &noTimeMarker{archive: cfg.Archive, history: cfg.History, log: cfg.Logger}
 	}
 	if m.print != nil && cfg.History != nil {
 		m.print = newLastingFingerprint(cfg.History.Key())

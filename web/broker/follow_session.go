@@ -170,7 +170,12 @@ func (l *followSession) count(ctx context.Context) (reading.Command, *Error) {
 	}
 	l.noteEmpty(ctx, counts)
 	l.check()
-	return l.report(ctx, counts), nil
+
+	command := l.report(ctx, counts)
+	if l.attempt.waiting != unknownDepth {
+		l.c.delivered.waiting.counted(counts.ready, counts.others > 0 && command.Verb == reading.Hold)
+	}
+	return command, nil
 }
 
 // noteEmpty keeps stored messages that have left the queue from hiding later ones with the same bytes. Only a classic
@@ -320,6 +325,9 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 	}
 	caughtUp := result.Read > 0 && catchUp()
 	result.AlsoCopied = l.c.delivered.seen.settle(caughtUp)
+	if result.End == source.PassWhole {
+		l.c.delivered.waiting.end()
+	}
 	if caughtUp && p.sawAll {
 		l.noteDelivered()
 	}

@@ -65,14 +65,24 @@ func (m *memoryStore) end(tag uint64, redelivered bool) {
 // commit stores the message that has just arrived, unless it was stored before.
 func (m *memoryStore) commit(tag uint64, redelivered bool) {
 	var print uint64
+	waited := false
 	if f := m.before.print; f != nil {
-		if print = f.sum(); m.dedup.duplicate(print, m.sink.looks.Load(), redelivered, f.arrived) {
+		print = f.sum()
+		cycle := m.sink.looks.Load()
+		duplicate := m.dedup.duplicate(print, cycle, redelivered, f.arrived)
+		waited = m.dedup.waited(print, cycle, duplicate)
+		if duplicate {
 			m.writer.Abort()
 			m.sink.counts.known.Add(1)
 			return
 		}
 	}
-	m.dedup.stored(print, tag, m.writer.Commit())
+
+	seq := m.writer.Commit()
+	m.dedup.stored(print, tag, seq)
+	if waited {
+		m.dedup.storedWaiting(seq)
+	}
 	m.sink.counts.stored.Add(1)
 }
 

@@ -50,6 +50,7 @@ func (s *session) observe(ctx context.Context) {
 	silent, start := 0, time.Now()
 	var idle idle
 	var tail unreadTail
+	var empty emptyQueue
 	end := newHoldEnd(s)
 	defer end.flushing.Wait()
 	var stream catchUp
@@ -83,6 +84,9 @@ func (s *session) observe(ctx context.Context) {
 			settled := s.c.cfg.Mode == source.Peek && end.settled(reading.PassCount{Ready: q.Messages, Others: others, Unanswered: late})
 			s.c.status.observed(observation{ready: q.Messages, others: others, deliveredBefore: held + acknowledged, settled: settled})
 			tail.observe(s, q.Messages)
+			if empty.observe(s.sink, q.Messages, time.Now()) || (others > 0 && s.c.cfg.Mode == source.Drain) {
+				s.c.delivered.waiting.end()
+			}
 			if s.c.cfg.Mode == source.Peek && !s.browses() {
 				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
 					next = time.After(soon)

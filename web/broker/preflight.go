@@ -179,6 +179,7 @@ func (s *session) gatherQueue() *Error {
 		s.attempt.waiting, s.facts.Consumers = declared.Messages, declared.Consumers
 		if c.cfg.Mode.Shared() {
 			c.status.noteBacklog(declared.Messages)
+			c.delivered.waiting.counted(declared.Messages, declared.Consumers > 0 && !c.cfg.Snapshot)
 		}
 		if c.cfg.Mode == source.Peek {
 			c.status.depthBeforePeek(declared.Messages)

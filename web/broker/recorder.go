@@ -156,6 +156,12 @@ func (sp *recorder) offer(x recorded) {
 func (sp *recorder) finish() {
 	sp.once.Do(func() { close(sp.quit) })
 	sp.done.Wait()
+
+	if m := sp.c.delivered; m.noTime != nil {
+		m.storing.Lock()
+		defer m.storing.Unlock()
+		m.noTime.save(true)
+	}
 }
 
 func (sp *recorder) run() {
@@ -197,7 +203,8 @@ func (sp *recorder) gather(batch []recorded) []recorded {
 type fresh struct {
 	record *history.Record
 	print  uint64
-	index  int // in the batch
+	index  int  // in the batch
+	waited bool // see waitingMessages
 }
 
 // write stores what is new and reports whether all of it could be.
@@ -249,7 +256,7 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			continue
 		}
 		if x.record.TooLarge() { // it was never stored
-			news = append(news, fresh{x.record, 0, i})
+			news = append(news, fresh{record: x.record, index: i})
 			continue
 		}
 		var print uint64
@@ -262,16 +269,19 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			print = m.print.sum()
 			m.upgradePrint(x.record, print)
 			if sp.dedup.duplicate(print, x.look, x.redelivered, x.record.Received()) {
+				sp.dedup.waited(print, x.look, true)
 				sp.sink.counts.known.Add(1)
 				continue
 			}
 		}
 		x.record.Seal(sp.redactor, print)
-		if sp.peekedBeforeRestart(x.record) {
+		duplicate := sp.peekedBeforeRestart(x.record)
+		waited := sp.dedup.waited(print, x.look, duplicate)
+		if duplicate {
 			sp.sink.counts.known.Add(1)
 			continue
 		}
-		news = append(news, fresh{x.record, print, i})
+		news = append(news, fresh{x.record, print, i, waited})
 	}
 	return news, nil
 }
@@ -294,6 +304,7 @@ func (sp *recorder) store(batch []recorded, news []fresh) ([]fresh, error) {
 		records[i] = f.record
 	}
 	var stored uint64
+	var waited []uint64
 	last := sp.c.cfg.Archive.Snapshot().Last()
 	done, err := sp.c.cfg.History.Commit(records, sp.writer, func(i int, skipped error) {
 		if tag := batch[news[i].index].tag; skipped != nil {
@@ -301,8 +312,18 @@ func (sp *recorder) store(batch []recorded, news []fresh) ([]fresh, error) {
 		} else {
 			stored++
 			sp.dedup.stored(news[i].print, tag, last+stored)
+			if news[i].waited {
+				waited = append(waited, last+stored)
+			}
 		}
 	})
+
+	for _, seq := range waited {
+		sp.dedup.storedWaiting(seq)
+	}
+	if m := sp.c.delivered; m.noTime != nil {
+		m.noTime.save(m.waiting.allRead())
+	}
 	sp.sink.counts.stored.Add(stored)
 	return news[done:], err
 }
@@ -390,6 +411,9 @@ func (c *Consumer) restore() error {
 	}
 	if c.cfg.Mode == source.Stream {
 		return c.resume()
+	}
+	if c.delivered.noTime != nil {
+		c.delivered.noTime.restore()
 	}
 	intact := c.cfg.History.Stats().Lost == 0 // otherwise the fingerprints have gaps
 	seq := c.cfg.Archive.Snapshot().Last() - uint64(len(loaded.Prints))

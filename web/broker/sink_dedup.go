@@ -13,6 +13,36 @@ type deduplicator struct {
 	before *delivered
 	sink   *sink
 	cycles uint32 // peek cycles whose end before.seen has been told of
+
+	// position counts the deliveries of the peek cycle positionIn, or of the connection.
+	position   int
+	positionIn uint32
+}
+
+// waited is called for each delivery, after duplicate. It reports whether the message is new, and was waiting when the
+// queue was first read.
+func (d *deduplicator) waited(print uint64, cycle uint32, duplicate bool) bool {
+	if d.before.waiting == nil || d.before.print.route != reading.ByPass {
+		return false
+	}
+
+	if d.positionIn != cycle {
+		d.positionIn = cycle
+		d.position = 0
+	}
+	d.position++
+
+	next := delivery{position: d.position, duplicate: duplicate}
+	if duplicate && d.position == 1 && d.before.seen != nil {
+		next.storedAs = d.before.seen.seqOf(print)
+	}
+	return d.before.waiting.waited(next)
+}
+
+// storedWaiting is given the sequence number of such a message, once the archive has it.
+func (d *deduplicator) storedWaiting(seq uint64) {
+	d.before.waiting.stored(seq)
+	d.before.noTime.mark(seq)
 }
 
 // duplicate reports whether the message with this fingerprint was stored before. cycle is the

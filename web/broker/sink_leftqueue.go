@@ -20,6 +20,13 @@ func (s *seen) locate(h, seq uint64) {
 	}
 }
 
+// seqOf returns where the first message with this fingerprint is stored, or 0.
+func (s *seen) seqOf(h uint64) uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.entries[h].seq
+}
+
 // met returns the sorted sequence numbers of the messages that the current peek cycle has received. ok is
 // false if some of them cannot be located.
 func (s *seen) met() (seqs []uint64, ok bool) {

@@ -173,26 +173,6 @@ func (c *Changes) shares(of *Change) contrast.Shares {
 	return contrast.Shares{In: float64(of.Count), InTotal: float64(c.Matched), Out: float64(of.Against), OutTotal: float64(c.Against)}
 }
 
-// RiseOf returns when the matches of q became more frequent on its clock, or the zero time. It leaves the rest of
-// limit to the caller's other questions.
-func (v View) RiseOf(ctx context.Context, q Query, limit time.Duration) time.Time {
-	h, covered, err := v.Histogram(ctx, q, limit/3)
-	if err != nil || covered.Why == ShortOfTime || h.Width < time.Second {
-		return time.Time{}
-	}
-	start, width := h.Start.Unix(), int64(h.Width/time.Second)
-	var points []contrast.Point
-	for i, n := range h.Counts {
-		if n > 0 {
-			points = append(points, contrast.Point{At: start + int64(i)*width, Weight: float64(n)})
-		}
-	}
-	if rise, ok := contrast.FindRise(points, width); ok {
-		return time.Unix(rise.From, 0).UTC()
-	}
-	return time.Time{}
-}
-
 // properties are those whose values are compared. Identifiers and times are none.
 func properties() []string {
 	return []string{

@@ -8,11 +8,14 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
+// Time is the current time by the clock of the sources.
+func (v View) Time() time.Time { return v.set.Now() }
+
 // over is the histogram of the matches by a time that the messages record. The first scan finds the axis.
 func (v View) over(ctx context.Context, f *query.Filter, r Request, clock *query.Operand) (query.Histogram, error) {
 	parts := v.parts(f, r)
 	counted, matched, explain, err := parts.Timeline(ctx, clock, query.Axis{})
-	h := query.Histogram{Matched: matched, Explain: explain}
+	h := query.Histogram{Matched: matched, NoTime: counted.NoTime, Explain: explain}
 	if axis := axisOver(counted, bars); err == nil && axis.Bars > 0 {
 		counted, _, _, err = parts.Timeline(ctx, clock, axis)
 		h.Start, h.Width, h.Counts = axis.Start, axis.Width, counted.Bars
@@ -23,7 +26,7 @@ func (v View) over(ctx context.Context, f *query.Filter, r Request, clock *query
 
 // axisOver returns up to so many bars of a round width that cover the span.
 func axisOver(span query.Timeline, bars int) query.Axis {
-	if span.Count == 0 {
+	if !span.HasTimes() {
 		return query.Axis{}
 	}
 	// A span of more than 292 years is the longest Duration, to which nothing can be added.
@@ -44,6 +47,13 @@ func (v View) span(ctx context.Context, q Query, clock *query.Operand, limit tim
 // SpanOn returns the first and the last time of all messages on the clock of q, as far as it finds them
 // within limit.
 func (v View) SpanOn(ctx context.Context, q Query, limit time.Duration) (first, last time.Time) {
+	var timed *query.Filter
+	if v.omits(&q) {
+		timed, _ = query.Compile(query.WithTime) // it is valid
+		if q.Clock == nil {
+			q.Clock, _ = query.CompileOperand("$received") // so is this
+		}
+	}
 	if q.Clock == nil {
 		first, last, _ = v.Span()
 		return first, last
@@ -54,6 +64,6 @@ func (v View) SpanOn(ctx context.Context, q Query, limit time.Duration) (first, 
 	}
 	defer end()
 	all := Query{Dialect: q.Dialect}
-	span, _, _, _ := v.parts(nil, all.whole()).Timeline(ctx, q.Clock, query.Axis{})
+	span, _, _, _ := v.parts(timed, all.whole()).Timeline(ctx, q.Clock, query.Axis{})
 	return span.First, span.Last
 }

@@ -142,7 +142,9 @@ func (v View) eachHealthy(ctx context.Context, q Query, group FailureGroup, visi
 
 func (f *Failures) setInsights(insights []Insight) {
 	for i := range min(len(insights), len(f.Groups)) {
-		f.Groups[i].Insight = insights[i]
+		g := &f.Groups[i]
+		g.Insight = insights[i]
+		g.New = g.New && g.NoTime.Count == 0 // those may be of any age
 	}
 	f.Explained = true
 }
@@ -178,6 +180,7 @@ func (v View) healthyOutside() View {
 func (v View) insightKey(q Query, found *Failures) (key [sha256.Size]byte) {
 	h, r := sha256.New(), q.whole()
 	_, _ = fmt.Fprintf(h, "%q %p %d", cmp.Or(q.Filter, v.set.all), r.Dialect, bits.Len64(found.Matched-found.Failed+v.healthyOutside().Kept()))
+	_, _ = fmt.Fprintf(h, " %d", v.omissionKey(&q))
 	for _, m := range v.members {
 		_, _ = fmt.Fprintf(h, " %d %p", m.ordinal, m.dialect())
 	}

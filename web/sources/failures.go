@@ -88,7 +88,7 @@ func (v View) failuresKey(q Query) string {
 	if !filter.Repeatable() || (q.By != nil && (q.By.String() == "$left" || q.By.String() == skippedProperty)) {
 		return ""
 	}
-	key := fmt.Sprintf("%q %v %p %v %v %d", filter, q.By, r.Dialect, r.From, r.To, q.Limit)
+	key := fmt.Sprintf("%q %v %p %v %v %d %d", filter, q.By, r.Dialect, r.From, r.To, q.Limit, v.omissionKey(&q))
 	for i, m := range v.members {
 		key += fmt.Sprintf(" %d %p %d %d", m.ordinal, m.dialect(), v.snaps[i].First(), v.snaps[i].Last())
 	}
@@ -132,7 +132,7 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 // whole is the request for all matches of q, without cursors or a limit.
 func (q *Query) whole() Request {
 	r := q.request()
-	return Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
+	return Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To, OmitNoTime: r.OmitNoTime}}
 }
 
 func timedOutOrNil(err error) bool { return err == nil || errors.Is(err, context.DeadlineExceeded) }

@@ -48,7 +48,7 @@ func (v View) KindsOf(ctx context.Context, of Query, against *Query, limit time.
 	received, _ := v.axis(Request{})
 	axis := query.Axis{Start: received.from, Width: received.to.Sub(received.from) / kindBars, Bars: kindBars}
 	if of.Clock != nil {
-		axis = axisOver(v.span(ctx, Query{Dialect: of.Dialect}, of.Clock, limit), kindBars)
+		axis = axisOver(v.span(ctx, Query{Dialect: of.Dialect, OmitNoTime: of.OmitNoTime}, of.Clock, limit), kindBars)
 	}
 	k := Kinds{Start: axis.Start, Width: axis.Width}
 	var second query.Parts

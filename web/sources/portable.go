@@ -17,7 +17,7 @@ func (q *Query) ReadingProperty() string {
 	}
 	for _, name := range q.FilterWithRange().Properties() {
 		switch name {
-		case "$received", "$redelivered", "$seq", "$left", skippedProperty, "$delivery_tag", "$consumer_tag":
+		case "$received", "$redelivered", "$seq", "$left", skippedProperty, "$no_time", "$delivery_tag", "$consumer_tag":
 			return name
 		}
 	}

@@ -20,6 +20,8 @@ type Query struct {
 	From, To time.Time
 	// Clock is the time that the range and the histogram refer to. Nil: the time of receipt.
 	Clock *query.Operand
+	// OmitNoTime keeps the messages that have no time out of histograms, rises, and first and last times, as pages do.
+	OmitNoTime bool
 	// Dialect reads the field tables. Nil: each source's own.
 	Dialect *fieldtable.Dialect
 	// IncludeDamaged also lists messages that are too damaged for the filter to decide.
@@ -73,6 +75,7 @@ func (q *Query) request() Request {
 	r := Request{Clock: q.Clock, Under: q.Under, Over: q.Over, PageRequest: query.PageRequest{
 		Ascending: q.Ascending, Dialect: q.Dialect, Limit: q.Limit, Budget: q.Budget, IncludeDamaged: q.IncludeDamaged,
 	}}
+	r.OmitNoTime = q.OmitNoTime
 	if q.Clock == nil { // otherwise the filter has the range
 		r.From, r.To = q.From, q.To
 	}

@@ -11,7 +11,8 @@ import (
 
 // Backlog describes peeked queues, judging by a sample of their messages.
 type Backlog struct {
-	// Failed says that most messages record a failure, and Old that most had been waiting when they were read.
+	// Failed says that most messages record a failure, and Old that most of those that have a time had been waiting
+	// when they were read.
 	Failed, Old bool
 	// Columns tell the causes and ids of failed messages.
 	Columns []string
@@ -31,11 +32,14 @@ func (v View) Backlog() (b Backlog) {
 	with := map[string]int{}
 	first := map[string]string{}
 	varies := map[string]bool{}
-	var sampled, old int
+	var sampled, timed, old int
 	var scratch query.Scratch
 	for i, snap := range v.snaps {
 		for _, m := range spreadSample(snap) {
 			sampled++
+			if !m.Origin().NoTime(m.Seq()) {
+				timed++
+			}
 			for _, o := range operands {
 				cell := o.Cell(m, v.members[i].dialect(), &scratch)
 				if o.String() == "$time" {
@@ -52,7 +56,7 @@ func (v View) Backlog() (b Backlog) {
 			}
 		}
 	}
-	b.Failed, b.Old = with["$failure.reason"] > sampled/2, old > sampled/2
+	b.Failed, b.Old = with["$failure.reason"] > sampled/2, old > timed/2
 	if with["$message_id"] >= with["$correlation_id"] {
 		delete(with, "$correlation_id")
 	}

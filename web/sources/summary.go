@@ -51,7 +51,8 @@ func (v View) summary(ctx context.Context, q Query, split *query.Operand, withFa
 	axis, ok := v.axis(r)
 	filtered := !f.MatchesAll()
 	ranged := !r.From.IsZero() || !r.To.IsZero()
-	if filtered || ranged || split != nil || r.Clock != nil {
+	omits := v.omits(&q)
+	if filtered || ranged || split != nil || r.Clock != nil || omits {
 		release, err := v.set.Queries.Acquire(ctx)
 		if err != nil {
 			if errors.Is(err, context.DeadlineExceeded) {
@@ -61,7 +62,7 @@ func (v View) summary(ctx context.Context, q Query, split *query.Operand, withFa
 		}
 		defer release()
 	}
-	scan := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
+	scan := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To, OmitNoTime: omits}}
 	ended := func(err error) bool { return err != nil && !errors.Is(err, context.DeadlineExceeded) }
 	switch {
 	case split != nil && withFacet:
@@ -87,7 +88,7 @@ func (v View) summary(ctx context.Context, q Query, split *query.Operand, withFa
 			return sum, err
 		}
 		sum.Histogram, sum.Filtered = h, filtered
-	case ok && (filtered || split != nil):
+	case ok && (filtered || split != nil || omits):
 		scan.From, scan.To = axis.from, axis.to
 		h, err := v.histogram(ctx, f, scan, axis.bars, split)
 		if ended(err) {
@@ -177,10 +178,11 @@ func (v View) Whole(found Page) (sum Summary, ok bool) {
 	return Summary{Histogram: h, Filtered: true, Total: total, Names: v.namesOf(found.Messages)}, true
 }
 
-// Traffic is the histogram of all arrivals in the time range of q, whatever its filter. It reads no message.
+// Traffic is the histogram of all arrivals in the time range of q, whatever its filter. It reads no message, so it
+// has no bars if q omits some.
 func (v View) Traffic(q Query) query.Histogram {
 	axis, ok := v.axis(q.request())
-	return v.arrivals(axis, ok)
+	return v.arrivals(axis, ok && !v.omits(&q))
 }
 
 func (v View) arrivals(a axis, ok bool) query.Histogram {

@@ -18,22 +18,33 @@ type census struct {
 	// routes has, for the queue of each group, how its messages got there.
 	routes                    map[string]*routes
 	failed, recorded, healthy uint64
+	timed                     uint64 // failures that have a time
 	rare                      uint64 // failures in no group
 	realTime                  bool
 }
 
 // moment has both clocks, since it is known only at the end which of them means something.
-type moment struct{ second, position int64 }
+type moment struct {
+	second, position int64
+	noTime           bool // second is that of reading
+}
 
 func momentOf(i *query.Inspection) moment {
-	return moment{i.Time.Unix(), int64(i.Seq & math.MaxInt64)}
+	return moment{i.Time.Unix(), int64(i.Seq & math.MaxInt64), i.NoTime}
 }
 
 func (c *census) at(m moment) int64 {
-	if c.realTime {
+	switch {
+	case !c.realTime:
+		return m.position
+	case !m.noTime:
 		return m.second
 	}
-	return m.position
+
+	// Failures without a time count as an even background before they were read. If they did not count at all, their
+	// cause would seem to rise with the first ones that arrive later.
+	_, part := math.Modf(float64(m.position) * math.Phi)
+	return c.first.second + int64(part*float64(max(min(m.second, c.last.second)-c.first.second, 0)))
 }
 
 // routes is the routing keys and the exchanges of some messages.
@@ -97,11 +108,20 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 func (c *census) add(i *query.Inspection, queue []byte) {
 	m := momentOf(i)
 	if c.failed == 0 {
-		c.first, c.last = m, m
+		c.first.position, c.last.position = m.position, m.position
 	}
-	c.first = moment{min(c.first.second, m.second), min(c.first.position, m.position)}
-	c.last = moment{max(c.last.second, m.second), max(c.last.position, m.position)}
+	c.first.position = min(c.first.position, m.position)
+	c.last.position = max(c.last.position, m.position)
 	c.failed++
+
+	if !m.noTime {
+		if c.timed == 0 {
+			c.first.second, c.last.second = m.second, m.second
+		}
+		c.first.second = min(c.first.second, m.second)
+		c.last.second = max(c.last.second, m.second)
+		c.timed++
+	}
 	if i.Recorded {
 		c.recorded++
 	}

@@ -63,7 +63,7 @@ func countExactly(ctx context.Context, in *Input, results []contrast.Result) (in
 
 func (g *groupTallies) add(i *query.Inspection) {
 	var during uint64
-	if g.rise != nil && g.rise.Contains(i.Time.Unix()) {
+	if g.rise != nil && !i.NoTime && g.rise.Contains(i.Time.Unix()) {
 		during = 1
 	}
 	g.during.Add(during)
