@@ -146,7 +146,7 @@ function prepareSwap(page) {
 
   const spot = lastValue || usersSpot();
   const unpin = pin(spot ?? lineInSight());
-  hold($("#names", page), used?.closest(".more, .among") ? ":not(*)" : "[data-ranked]", spot);
+  hold($("#names", page), !used || used.closest(".more, .among") ? ":not(*)" : "[data-ranked]", spot);
 
   // Other scripts change the height of the bar above the sidebar when the list is shown.
   const focusedName = nameLineOf(document.activeElement);

@@ -275,7 +275,7 @@ func TestACompressedJSONBodyOpensAsJSON(t *testing.T) {
 		f.add(message{body: packed.Bytes()})
 	}
 
-	f.get("/m/1").wantText("JSON in gzip", "&#34;order&#34;: &#34;&lt;b&gt;&#34;", "As it was sent", "1f 8b")
+	f.get("/m/1").wantText("JSON in gzip", `&#34;order&#34;: <span class="vS">&#34;&lt;b&gt;&#34;`, "As it was sent", "1f 8b")
 	f.get("/m/2").wantText("JSON in gzip", "Show all", "part=decompressed")
 	f.get("/m/2?part=decompressed").wantText("  2\n]")
 	f.get("/m/3?part=decompressed").wantText("1,2]")

@@ -290,7 +290,7 @@ func TestTheOpenedBodyMarksTheMatch(t *testing.T) {
 	search := func(text string) string { return "&q=" + url.QueryEscape("search('"+text+"')") }
 
 	for target, want := range map[string][]string{
-		"/m/1?tab=body" + search(`"status": "failed",`): {`"status": "failed",`, `"status":"failed",`},
+		"/m/1?tab=body" + search(`"status": "failed",`): {`"status": `, `"failed"`, ",", `"status":"failed",`}, // a value has its own colour
 		"/m/3?tab=body" + search("NOT FOUND"):           {"not found"},
 		"/m/5?tab=open" + search("4711"):                {"4711"},
 		"/m/6?tab=body&body=13744" + search("needle"):   {"Needle"},
