@@ -8,11 +8,13 @@ let items = [];
 let start = 0; // bytes of the filter before what an item replaces
 let at = -1; // the item that Enter takes
 let asked = 0;
+let timer = 0;
 
 const bytes = (text) => new TextEncoder().encode(text);
 
 function close() {
   asked++;
+  clearTimeout(timer); // or the last key would open the list again
   at = -1;
   box.hidden = true;
   input.setAttribute("aria-expanded", "false");
@@ -87,7 +89,6 @@ export function begin() {
     input.setAttribute("aria-expanded", String(!box.hidden));
     if (!box.hidden) point(at);
   });
-  let timer = 0;
   input.addEventListener("input", () => {
     clearTimeout(timer);
     timer = setTimeout(ask, 60);
