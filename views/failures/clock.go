@@ -100,7 +100,7 @@ func (c clock) when(g *Group, explained bool) string {
 		return "new since " + c.cellAt(since)
 	case !since.IsZero():
 		return "since " + c.cellAt(since)
-	case !explained || g.Ended || g.Count == 1:
+	case !explained || g.Ended || g.Count == 1 || g.NoTime.Count > 0:
 		return "last " + c.cellAt(g.Last)
 	case g.Last.Sub(g.First) < shortestSteady || g.Count < fewestSteady:
 		return c.cellBetween(g.First, g.Last)

@@ -267,7 +267,7 @@ func (p *Page) note() string {
 			all.Add(query.Timeline{Count: 1, First: g.First, Last: g.Last})
 		}
 	}
-	if all.Count > 0 {
+	if all.Count > 0 && p.NoTime.Matched == 0 { // the days of a few would stand for all
 		text += ", " + newClock(&p.Frame).days(all.First, all.Last)
 	}
 	return text + "."

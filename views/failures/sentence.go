@@ -79,6 +79,8 @@ func lead(p *CausePage, c clock) (s sentence) {
 	switch since, until := p.hot(); {
 	case !p.HasTimes():
 		s.say("These messages do not record when they failed.")
+	case since.IsZero() && p.NoTime.Count > 0:
+		say("Only "+kit.Num(p.Count-p.NoTime.Count)+" of these can be dated: ", c.between(p.First, p.Last), ".")
 	case p.New && until.IsZero():
 		say("This is new since ", c.at(since), ".")
 	case p.New:

@@ -233,6 +233,14 @@ func moment(t time.Time, span time.Duration, zone *time.Location) string {
 	return t.In(zone).Format(layout)
 }
 
+// span is the time within which a moment must be unambiguous. The messages without a time may be of today.
+func (p Page) span() time.Duration {
+	if p.NoTime.Matched > 0 && p.Now.After(p.Newest) {
+		return p.Now.Sub(p.Oldest)
+	}
+	return p.Newest.Sub(p.Oldest)
+}
+
 // noTimeLink leads to the messages that have no time. This page also counts those that have left their queue.
 func (p Page) noTimeLink() string {
 	links := p.Links.WithLeft(p.Links.State.Left || p.Broker.Left > 0)
@@ -242,5 +250,5 @@ func (p Page) noTimeLink() string {
 
 // since is the moment that the page compares at.
 func (p Page) since() string {
-	return moment(p.Links.State.Since, p.Newest.Sub(p.Oldest), p.Links.State.Location())
+	return moment(p.Links.State.Since, p.span(), p.Links.State.Location())
 }

@@ -1,0 +1,30 @@
+package failures
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+// A cause with an old backlog must not look new because a few later messages have a time.
+func TestTheTimeOfAFewIsNotGivenForAll(t *testing.T) {
+	now := time.Date(2027, 1, 4, 16, 54, 0, 0, time.UTC)
+	c := clock{now, time.UTC}
+
+	var cause CausePage
+	cause.Timeline = query.Timeline{Count: 72, First: now, Last: now, NoTime: query.NoTime{Count: 69}}
+	if got := fmt.Sprint(lead(&cause, c)); !strings.Contains(got, "Only 3 of these can be dated") || strings.Contains(got, "This failed at") {
+		t.Errorf("got %s, want the time of 3 messages", got)
+	}
+	if got, want := c.when(&cause.Group, true), "last 16:54 today"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	page := Page{Groups: []Group{cause.Group}, Failed: 72, Matched: 72, Complete: true, NoTime: query.Count{Matched: 69}}
+	if got, want := page.note(), "72 failed messages."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
