@@ -76,7 +76,8 @@ func TestLastCopy(t *testing.T) {
 			t.Fatalf("%s was not saved", name)
 		}
 	}
-	b.do(browsertest.Click("[data-pane=body]"), chromedp.WaitVisible("#body"))
+	b.do(browsertest.Click("[data-pane=body]"))
+	b.wait(`document.querySelector("#body").checkVisibility()`)
 	// Another message that is gone says so in its place.
 	b.do(browsertest.Click("#rows tr:nth-child(4) .route"))
 	b.wait(`document.querySelector("#inspector").textContent.trim() === "evicted"`)

@@ -24,7 +24,7 @@ func TestBodiesAreLaidOpen(t *testing.T) {
 		m            message
 		button, then string
 	}{
-		{"gzip", message{body: packed.Bytes()}, "JSON in gzip", "&#34;customer&#34;: &#34;ACME&#34;"},
+		{"gzip", message{body: packed.Bytes()}, "JSON in gzip", `&#34;customer&#34;: <span class="vS">&#34;ACME&#34;`},
 		{"fields by number", message{
 			props: []wire.Property{text("content_type", "application/x-protobuf")},
 			body:  []byte("\x12\x07testing"),

@@ -96,9 +96,11 @@ func TestBrowserTheListOfACauseStaysInView(t *testing.T) {
 
 func TestBrowserAddingAColumnChangesNoOtherCell(t *testing.T) {
 	// Each cell as its markup and width, by column. The body takes what is left, so it only has to stay in view.
+	// A column that has grown into spare room gives that back, and keeps its own steps.
 	const cells = `Object.fromEntries([...document.querySelectorAll(".rows th.col")].filter((head) => head.offsetWidth).map((head) => [
 		head.dataset.column,
-		[head.matches(".text") ? head.offsetWidth > 90 && head.getBoundingClientRect().right <= innerWidth : head.offsetWidth,
+		[head.matches(".text") ? head.offsetWidth > 90 && head.getBoundingClientRect().right <= innerWidth
+			: head.matches(".grows") ? head.className.match(/ w\d+/) : head.offsetWidth,
 			...[...document.querySelectorAll("#rows tr")].map((row) => row.cells[head.cellIndex].innerHTML)].join(" "),
 	]))`
 

@@ -411,12 +411,13 @@ func shownLines(root *html.Node, lines map[string][]string) {
 	}
 }
 
-// selectedText is what a browser copies of an element, without type letters, dumps and labels.
+// selectedText is what a browser copies of an element, without type letters, dumps, labels and tools.
 func selectedText(n *html.Node, place string) (copied string) {
 	if n.Type == html.TextNode {
 		return n.Data
 	}
-	if place == "" || n.Data == "b" || hasClass(n, "dump") || hasClass(n, "vh") || hasClass(n, "m") {
+	if place == "" || n.Data == "b" || hasClass(n, "dump") || hasClass(n, "vh") || hasClass(n, "m") ||
+		hasClass(n, "rowtools") || hasClass(n, "inner-json") {
 		return ""
 	}
 
