@@ -1,4 +1,4 @@
-# Builds what people install: archives for six platforms, deb and rpm, an image, a list of what is
+# Builds what people install: archives for six platforms, deb and rpm, a list of what is
 # inside, checksums. `go run ./cmd/check -release` builds all of it here and looks into it.
 version: 2
 project_name: headerglass
@@ -50,13 +50,6 @@ nfpms:
       - {src: cmd/headerglass/packaging/build/bash, dst: /usr/share/bash-completion/completions/headerglass}
       - {src: cmd/headerglass/packaging/build/zsh, dst: /usr/share/zsh/vendor-completions/_headerglass}
       - {src: cmd/headerglass/packaging/build/fish, dst: /usr/share/fish/vendor_completions.d/headerglass.fish}
-
-dockers_v2:
-  - dockerfile: cmd/headerglass/packaging/Dockerfile
-    images: [ghcr.io/headerglass/headerglass]
-    tags: ["{{ .Version }}", latest]
-    extra_files: [cmd/headerglass/packaging/build/THIRD-PARTY-NOTICES.txt]
-    platforms: [linux/amd64, linux/arm64]
 
 sboms:
   - artifacts: binary

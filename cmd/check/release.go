@@ -6,23 +6,19 @@ import (
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
-	"slices"
 	"strings"
 )
 
-// releaseCommand is the line that the manual gives for building a release. The image is built
-// separately, without a Docker engine.
+// releaseCommand is the line that the manual gives for building a release.
 const (
 	goreleaser     = "github.com/goreleaser/goreleaser/v2@v2.15.1"
-	releaseArgs    = "release --snapshot --clean --skip=docker"
+	releaseArgs    = "release --snapshot --clean"
 	releaseCommand = "go run " + goreleaser + " " + releaseArgs
 )
 
@@ -188,79 +184,4 @@ func checkPackages(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// checkImage builds the image for this platform and starts the program in it.
-func checkImage(ctx context.Context, out io.Writer) error {
-	built, err := filepath.Glob("dist/headerglass_linux_" + runtime.GOARCH + "*")
-	if err != nil || len(built) != 1 {
-		return fmt.Errorf("%q are built for this platform: %w", built, err)
-	}
-	root, err := os.MkdirTemp("", "image")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(root) }()
-	// The program stands where a build for several platforms has it.
-	platform := "linux/" + runtime.GOARCH
-	files := filepath.Join(root, "files", platform)
-	program := filepath.Join(built[0], "headerglass")
-	if err := os.MkdirAll(files, 0o755); err != nil {
-		return err
-	}
-	if err := copyFile(filepath.Join(files, "headerglass"), program); err != nil {
-		return err
-	}
-	notices := filepath.Join(root, "files", noticesPath)
-	if err := os.MkdirAll(filepath.Dir(notices), 0o755); err != nil {
-		return err
-	}
-	if err := copyFile(notices, noticesPath); err != nil {
-		return err
-	}
-	buildah := func(out io.Writer, args ...string) error {
-		return run(ctx, out, nil, "buildah", append([]string{
-			"--storage-driver", "vfs", "--root", root + "/root", "--runroot", root + "/run"}, args...)...)
-	}
-	const image = "headerglass-check"
-	if err := buildah(out, "bud", "--isolation", "chroot", "--platform", platform, "-t", image,
-		"-f", "cmd/headerglass/packaging/Dockerfile", filepath.Join(root, "files")); err != nil {
-		return err
-	}
-	var text strings.Builder
-	if err := buildah(&text, "inspect", "--type", "image", image); err != nil {
-		return err
-	}
-	var says struct {
-		OCIv1 struct {
-			Config struct{ User, WorkingDir string }
-		}
-	}
-	if err := json.Unmarshal([]byte(text.String()), &says); err != nil {
-		return err
-	}
-	if user, _, _ := strings.Cut(says.OCIv1.Config.User, ":"); slices.Contains([]string{"", "0", "root"}, user) {
-		return fmt.Errorf("the image runs as %q", user)
-	}
-	name := image + "-run"
-	if err := buildah(out, "from", "--name", name, image); err != nil {
-		return err
-	}
-	text.Reset()
-	if err := buildah(&text, "run", "--isolation", "chroot", name, "/headerglass", "version"); err != nil {
-		return fmt.Errorf("%w: %s", err, text.String())
-	}
-	if !strings.HasPrefix(text.String(), "headerglass ") {
-		return fmt.Errorf("in the image, headerglass version says %q", text.String())
-	}
-	return nil
-}
-
-// copyFile writes a copy of a program.
-func copyFile(to, from string) error {
-	b, err := os.ReadFile(from)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(to, b, 0o755)
 }

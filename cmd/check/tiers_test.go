@@ -70,7 +70,7 @@ func TestDocumentedCommands(t *testing.T) {
 	want := map[string][]string{
 		".ci/run":                     {"go run ./cmd/check -gate\n"},
 		".goreleaser.yaml":            {"flags: [" + releaseFlags + "]"},
-		"static/manual/deployment.md": {releaseCommand},
+		"static/manual/deployment.md": {releaseCommand, imageCommand},
 	}
 	for _, s := range (options{}).steps() {
 		want["static/manual/development.md"] = append(want["static/manual/development.md"], "| `"+s.name+"` |")

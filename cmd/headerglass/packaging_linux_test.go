@@ -13,7 +13,7 @@ func TestServicesHaveAJournal(t *testing.T) {
 		return value
 	}
 	unit := "STATE_DIRECTORY=/var/lib/" + setting("headerglass.service", "StateDirectory=")
-	image := setting("Dockerfile", "ENV ")
+	image := "STATE_DIRECTORY=" + setting("Dockerfile", "ENV STATE_DIRECTORY=")
 
 	for want, env := range map[string]environment{
 		"/var/lib/headerglass/journal":                {unit},

@@ -129,3 +129,12 @@ func TestDashboardShowsWhatIsMeasured(t *testing.T) {
 		}
 	}
 }
+
+// The image gets the broker's credentials, so the manifest must not name one that a stranger could publish.
+func TestManifestNamesNoImageThatCanBePulled(t *testing.T) {
+	t.Parallel()
+	images := regexp.MustCompile(`\simage: (\S+)`).FindAllStringSubmatch(packaged(t, "kubernetes.yaml"), -1)
+	if len(images) != 1 || images[0][1] != "YOUR-REGISTRY/headerglass:YOUR-TAG" {
+		t.Errorf("got the images %q, want only the placeholder", images)
+	}
+}

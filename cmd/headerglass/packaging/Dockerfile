@@ -1,18 +1,23 @@
-# The program, which has its own root certificates, and its notices.
+# The program, which has its own root certificates, and its notices. Build it in the root of a clone:
+#   docker build -f cmd/headerglass/packaging/Dockerfile -t headerglass .
 # It writes only to /data, which has the journal of actions, and to /tmp, so the root may be read-only:
 #   docker run --read-only --tmpfs /tmp -v headerglass:/data -p 127.0.0.1:8080:8080 headerglass demo --listen 0.0.0.0:8080
 
-# There is no mkdir here. WORKDIR names an empty directory, and some builders create it only for a COPY.
-FROM scratch AS directories
-WORKDIR /empty
-COPY cmd/headerglass/packaging/build/THIRD-PARTY-NOTICES.txt /
+# Any image with Go and a shell will do. With git, "headerglass version" names the commit.
+ARG GO_IMAGE=golang:1.26
+
+FROM ${GO_IMAGE} AS build
+WORKDIR /src
+COPY . .
+ENV CGO_ENABLED=0
+RUN go build -trimpath -ldflags="-s -w" -o /out/headerglass ./cmd/headerglass && \
+    go run ./cmd/headerglass/packaging/notices > /out/THIRD-PARTY-NOTICES.txt && \
+    mkdir /empty
 
 FROM scratch
-ARG TARGETPLATFORM
-COPY ${TARGETPLATFORM}/headerglass /headerglass
-COPY cmd/headerglass/packaging/build/THIRD-PARTY-NOTICES.txt /
-COPY --from=directories --chown=65532:65532 /empty /data
-COPY --from=directories --chown=65532:65532 /empty /tmp
+COPY --from=build /out/ /
+COPY --from=build --chown=65532:65532 /empty /data
+COPY --from=build --chown=65532:65532 /empty /tmp
 ENV STATE_DIRECTORY=/data
 VOLUME /data
 USER 65532:65532

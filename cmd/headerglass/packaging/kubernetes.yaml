@@ -1,5 +1,5 @@
 # One explorer for a team, with single sign-on, a history, actions and an audit log. Two explorers on one queue
-# would hold messages from each other, so there is one. Replace the names under example.com, and create its secret:
+# would hold messages from each other, so there is one. Replace the image and the names under example.com, and create its secret:
 #   kubectl create secret generic headerglass --from-file=amqp --from-file=oidc --from-file=tokens
 apiVersion: apps/v1
 kind: Deployment
@@ -20,7 +20,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: headerglass
-          image: ghcr.io/headerglass/headerglass:latest
+          image: YOUR-REGISTRY/headerglass:YOUR-TAG # no image is published: build and push your own
           args:
             - serve
             - --listen=0.0.0.0:8080
