@@ -167,7 +167,12 @@ func runOn(ctx context.Context, cfg broker.Config, queue string, r action.Reques
 	if r.Broker, r.Queue, err = opener(cfg, queue)(ctx); err != nil {
 		return report, err
 	}
-	return action.Run(ctx, r)
+	report, err = action.Run(ctx, r)
+	if report.ID == "" { // a queue that goes missing later was deleted, not mistyped
+		cfg.Queue = queue
+		err = broker.WithSuggestion(ctx, cfg, err)
+	}
+	return report, err
 }
 
 // act completes a request with the flags and the terminal, and has run carry it out.

@@ -91,7 +91,26 @@ func findDeadLetterQueues(ctx context.Context, stderr io.Writer, cfg broker.Conf
 		notes = append(notes, "incomplete: "+found.Incomplete.Error())
 	}
 	printNotes(stderr, notes)
-	return queues, err
+	if !found.None {
+		return queues, err
+	}
+
+	offer := lister.DeadLettersElsewhere(ctx)
+	if err == nil && offer != "" {
+		printNotes(stderr, []string{noDeadLetterQueue + offer})
+	}
+	return queues, withOffer(err, offer)
+}
+
+// noDeadLetterQueue stands before the offer of another virtual host.
+const noDeadLetterQueue = `the URL names no vhost, and no dead-letter queue was found in "/"; `
+
+// withOffer adds a clause to an error. Both may be empty.
+func withOffer(err error, offer string) error {
+	if err == nil || offer == "" {
+		return err
+	}
+	return fmt.Errorf("%w; %s", err, offer)
 }
 
 func printNotes(stderr io.Writer, notes []string) {
@@ -115,11 +134,11 @@ func matchQueues(ctx context.Context, stderr io.Writer, cfg broker.Config, patte
 	list, err := lister.Match(ctx, pattern)
 	switch {
 	case err != nil:
-		return nil, err
+		return nil, withOffer(err, lister.MatchElsewhere(ctx, pattern))
 	case slices.ContainsFunc(list.List, func(q source.Queue) bool { return q.Name == pattern }):
 		return []source.Queue{{Name: pattern}}, nil
 	case list.Matching == 0:
-		return nil, fmt.Errorf("no queue matches the pattern %q", pattern)
+		return nil, withOffer(fmt.Errorf("no queue matches the pattern %q", pattern), lister.MatchElsewhere(ctx, pattern))
 	case list.Matching > len(list.List):
 		return nil, usageError{fmt.Sprintf("the pattern %q matches more than %d queues: use several narrower ones", pattern, broker.MostQueues)}
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"log/slog"
 	"slices"
@@ -36,11 +35,8 @@ func findTypo(ctx context.Context, x exploration) error {
 	switch {
 	case len(x.specs) == 1 && x.specs[0].Broker != nil && x.specs[0].History.Dir == "":
 		cfg := *x.specs[0].Broker
-		if _, err = broker.Preflight(checking, cfg); hasKind(err, broker.KindNotFound) && cfg.Queue != "" {
-			if name := broker.NearestQueue(ctx, cfg, cfg.Queue); name != "" {
-				err = fmt.Errorf("%w; did you mean %q?", err, name)
-			}
-		}
+		_, err = broker.Preflight(checking, cfg)
+		err = broker.WithSuggestion(ctx, cfg, err)
 	case x.listed != nil:
 		if err = broker.CheckLogin(checking, *x.listed); x.everyVHost && hasKind(err, broker.KindVHost) {
 			return nil

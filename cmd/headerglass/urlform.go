@@ -128,6 +128,8 @@ func (f *accessToBroker) askForQueue(ctx context.Context, stderr io.Writer, take
 	found, _ := lister.DeadLetters(ctx, false) // the list is only a help
 	if len(found.Queues) > 0 {
 		lines = append(lines, "Dead-letter queues, the fullest first:")
+	} else if offer := lister.DeadLettersElsewhere(ctx); offer != "" {
+		lines = append(lines, noDeadLetterQueue+offer)
 	}
 	for _, q := range found.Queues[:min(len(found.Queues), mostListed)] {
 		lines = append(lines, fmt.Sprintf("  %q", q.Name))

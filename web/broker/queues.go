@@ -64,8 +64,7 @@ func (l *Lister) List(ctx context.Context, name string) (source.Queues, error) {
 // characters, ? for one. Queues that belong to one connection alone are left out.
 func (l *Lister) Match(ctx context.Context, pattern string) (source.Queues, error) {
 	// The broker takes ? for an octet, and upper case for lower: it may find too many.
-	literal := strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern))
-	exact, err := regexp.Compile("^(?s:" + literal + ")$")
+	exact, err := compilePattern(pattern)
 	if err != nil {
 		return source.Queues{}, err
 	}
@@ -77,6 +76,11 @@ func (l *Lister) Match(ctx context.Context, pattern string) (source.Queues, erro
 	})
 	list.Matching -= all - len(list.List)
 	return list, err
+}
+
+func compilePattern(pattern string) (*regexp.Regexp, error) {
+	literal := strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern))
+	return regexp.Compile("^(?s:" + literal + ")$")
 }
 
 func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, error) {

@@ -73,6 +73,8 @@ type FoundDeadLetters struct {
 	Notes []string
 	// Incomplete says why queues may be missing, or is nil.
 	Incomplete error
+	// None is set if the virtual host is closed to the user, or has no dead-letter queue at all, not even an empty one.
+	None bool
 }
 
 // UnreadCopies is a queue of copies that has Surplus more messages than its home queues together.
@@ -102,6 +104,8 @@ type FoundQueue struct {
 // FindDeadLetters returns the dead-letter queues that hold messages. Its errors are as those of List.
 func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found FoundDeadLetters, err error) {
 	hosts, err := l.survey(ctx, everyVHost)
+	found.None = management.IsRefusal(err) || (err == nil && !slices.ContainsFunc(hosts, deadletters.MayHaveAny))
+
 	var others, held []string
 	for _, host := range hosts {
 		found.Incomplete = cmp.Or(found.Incomplete, host.Incomplete)

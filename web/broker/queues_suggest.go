@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/nearest"
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // suggestionTimeout limits how long an error is held back for the sake of a suggestion.
@@ -21,24 +23,37 @@ func NearestQueue(ctx context.Context, cfg Config, name string) string {
 	ctx, cancel := context.WithTimeout(ctx, suggestionTimeout)
 	defer cancel()
 
+	l := suggestingLister(ctx, cfg)
+	if l == nil {
+		return ""
+	}
+	return similarName(name, l.queueNames(ctx))
+}
+
+// suggestingLister returns nil without the management API.
+func suggestingLister(ctx context.Context, cfg Config) *Lister {
 	cfg.Hosts = cmp.Or(cfg.Hosts, &Hosts{})
 	cfg.Logger = nil
 	l, err := NewLister(cfg)
 	if err != nil || l.Management(ctx) != nil {
-		return ""
+		return nil
 	}
+	return l
+}
 
+// queueNames returns nil if the queues cannot be listed.
+func (l *Lister) queueNames(ctx context.Context) []string {
 	var queues []struct{ Name string }
 	query := url.Values{"columns": {"name"}, "disable_stats": {"true"}}
 	if l.api().Get(ctx, query, &queues, "the queues", "queues", l.vhost) != nil {
-		return ""
+		return nil
 	}
 
 	names := make([]string, len(queues))
 	for i, q := range queues {
 		names[i] = q.Name
 	}
-	return similarName(name, names)
+	return names
 }
 
 // similarName ignores case. A name is similar if a third of it differs at most, or if it has the typed one in it.
@@ -64,26 +79,73 @@ func similarName(typed string, names []string) (best string) {
 	return best
 }
 
-// queueSuggester adds the nearest name to the error about a missing queue. Only the first attempt asks for it: a
-// queue that goes missing later was deleted, not mistyped.
+// suggestion returns a clause about what was probably meant, if cfg.Queue is missing or its virtual host is closed.
+func suggestion(ctx context.Context, cfg Config, kind source.ErrorKind) string {
+	closed := kind == KindVHost && cfg.defaultsVHost()
+	if cfg.Queue == "" || (kind != KindNotFound && !closed) {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, suggestionTimeout)
+	defer cancel()
+
+	l := suggestingLister(ctx, cfg)
+	if l == nil {
+		return ""
+	}
+
+	var names []string
+	if !closed {
+		names = l.queueNames(ctx)
+	}
+	if slices.Contains(names, cfg.Queue) { // its node is down
+		return ""
+	}
+
+	if offer := l.queuesElsewhere(ctx, func(name string) bool { return name == cfg.Queue }); offer != "" {
+		return offer
+	}
+	if name := similarName(cfg.Queue, names); name != "" {
+		return fmt.Sprintf("did you mean %q?", name)
+	}
+	return ""
+}
+
+// WithSuggestion adds what was probably meant to an error that says that cfg.Queue is missing, or that its virtual
+// host is closed: the virtual host that has the queue if the URL names none, or else the nearest name. It needs the
+// management API, as NearestQueue does. It returns any other error as it is.
+func WithSuggestion(ctx context.Context, cfg Config, err error) error {
+	e, ok := errors.AsType[*Error](err)
+	if !ok || e.suggested {
+		return err
+	}
+	if clause := suggestion(ctx, cfg, e.Kind); clause != "" {
+		return fmt.Errorf("%w; %s", err, clause)
+	}
+	return err
+}
+
+// queueSuggester is WithSuggestion for repeated attempts. Only the first attempt asks: a queue that goes missing later
+// was deleted, not mistyped.
 type queueSuggester struct {
 	attempted bool
-	name      string
+	kind      source.ErrorKind // of the first attempt's error
+	clause    string
 }
 
 func (s *queueSuggester) explain(ctx context.Context, cfg *Config, e *Error) *Error {
-	switch {
-	case e == nil || e.Kind != KindNotFound || cfg.Queue == "":
-		s.name = ""
-	case !s.attempted:
-		s.name = NearestQueue(ctx, *cfg, cfg.Queue)
-	}
+	first := !s.attempted
 	s.attempted = true
-
-	if s.name == "" {
+	if e == nil || (e.Kind != KindNotFound && e.Kind != KindVHost) || (!first && e.Kind != s.kind) {
+		s.clause = ""
 		return e
 	}
-	suggested := *e
-	suggested.Msg += fmt.Sprintf("; did you mean %q?", s.name)
-	return &suggested
+	if first {
+		s.kind = e.Kind
+		s.clause = suggestion(ctx, *cfg, e.Kind)
+	}
+
+	explained := *e
+	explained.Msg = remedied(e.Msg, s.clause)
+	explained.suggested = true
+	return &explained
 }

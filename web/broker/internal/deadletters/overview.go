@@ -40,6 +40,13 @@ func (w Wiring) HoldsDeadLetters(q source.Queue) bool {
 	return w.Roles.Of(q.Name) != routing.WorkQueue && (q.Consumers == 0 || routing.NamedForFailures(q.Name))
 }
 
+// MayHaveAny reports whether a virtual host may have a dead-letter queue, even an empty one or one with a consumer.
+func MayHaveAny(host VHost) bool {
+	return host.Incomplete != nil || slices.ContainsFunc(host.Queues, func(q source.Queue) bool {
+		return host.Roles.Of(q.Name) != routing.WorkQueue
+	})
+}
+
 // Unattended reports whether messages wait in a queue that nobody consumes.
 func Unattended(q source.Queue) bool {
 	return q.Depth() > 0 && q.Consumers == 0 && q.Type != "stream" && !q.Exclusive

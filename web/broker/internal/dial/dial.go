@@ -135,7 +135,11 @@ func (d *Dialer) open(ctx context.Context, t io.ReadWriteCloser, raw *Socket) (*
 	})
 	if err != nil {
 		stop()
-		return nil, raw.handshake.refine(d, err, d.explain(phaseHandshake, "the connection", err, raw.seen()))
+		failed := raw.handshake.refine(d, err, d.explain(phaseHandshake, "the connection", err, raw.seen()))
+		if conn != nil && failed.Kind == KindVHost {
+			failed.Cluster, _ = conn.Properties["cluster_name"].(string)
+		}
+		return nil, failed
 	}
 	if !stop() {
 		return nil, &Failure{

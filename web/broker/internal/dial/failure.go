@@ -34,6 +34,8 @@ type Failure struct {
 	Cause Cause
 	// VHostMissing tells a virtual host that does not exist from the other failures of KindVHost.
 	VHostMissing bool
+	// Cluster is the name with which the broker has greeted, before it refused a virtual host.
+	Cluster string
 }
 
 // Remedies are the program's words for what cures a failure. The fields mean what those of broker.Remedies mean.

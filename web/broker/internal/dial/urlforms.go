@@ -37,6 +37,21 @@ func standardURL(text string) (string, error) {
 	return "", errors.New(rule)
 }
 
+// OfferedURL returns the URL as it was given, but with another virtual host and a placeholder for each password.
+func (d *Dialer) OfferedURL(vhost string) string {
+	address, _ := standardURL(d.cfg.URL) // New has checked it
+	address, parameters, _ := strings.Cut(address, "?")
+	scheme, rest, _ := strings.Cut(address, "://")
+	authority, _, _ := strings.Cut(rest, "/")
+
+	authority = regexp.MustCompile(`:.*@`).ReplaceAllString(authority, ":PASSWORD@")
+	offered := scheme + "://" + authority + "/" + strings.ReplaceAll(url.PathEscape(vhost), "@", "%40")
+	if parameters == "" {
+		return offered
+	}
+	return offered + "?" + regexp.MustCompile(`(?i)(password=)[^&]*`).ReplaceAllString(parameters, "${1}PASSWORD")
+}
+
 // foreignAddress is what another notation says about a broker. It never holds a password.
 type foreignAddress struct {
 	secure      bool

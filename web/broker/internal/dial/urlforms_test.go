@@ -51,3 +51,17 @@ func TestSymfonyURLGetsTheQueueThatWasMeant(t *testing.T) {
 		}
 	}
 }
+
+func TestOfferedURLKeepsAllButThePassword(t *testing.T) {
+	for _, tc := range [][3]string{
+		{"amqp://al:zq@h", "shop", "amqp://al:PASSWORD@h/shop"},
+		{"amqp://h:1", "eu/a b@c", "amqp://h:1/eu%2Fa%20b%40c"},
+		{"pyamqp://al@h", "shop", "amqp://al@h/shop"},
+		{"amqps://al:zq:zq@zq@[::1]:1,b:2?heartbeat=5&password=zq", "shop", "amqps://al:PASSWORD@[::1]:1,b:2/shop?heartbeat=5&password=PASSWORD"},
+	} {
+		got := newTestDialer(t, Config{URL: tc[0]}).OfferedURL(tc[1])
+		if got != tc[2] || newTestDialer(t, Config{URL: got}).VHost() != tc[1] {
+			t.Errorf("%s in %q: got %s, want %s", tc[0], tc[1], got, tc[2])
+		}
+	}
+}

@@ -97,9 +97,7 @@ func (e requestError) Unwrap() error { return e.error }
 // has not given what was asked for. An error that blames a proxy or our own settings is none.
 func IsRequestFailure(err error) bool {
 	_, failed := errors.AsType[requestError](err)
-	_, refused := errors.AsType[refusedError](err)
-	_, missing := errors.AsType[NotListedError](err)
-	return failed || refused || missing
+	return failed || IsRefusal(err)
 }
 
 func (m *Client) decode(resp response, answer any, missing string) error {

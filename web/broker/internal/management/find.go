@@ -52,7 +52,8 @@ func Find(ctx context.Context, cfg dial.Config, namesVHost bool) (string, error)
 
 	cluster, _ := greeting["cluster_name"].(string)
 	if elsewhere {
-		if cluster, err = clusterNameInListedVHost(ctx, cfg, m); err != nil {
+		cluster = failed.Cluster
+		if err := checkAnyVHost(ctx, m); err != nil {
 			return "", err
 		}
 	}
@@ -132,26 +133,19 @@ func greet(ctx context.Context, d *dial.Dialer) (properties amqp.Table, end func
 	}, nil
 }
 
-func clusterNameInListedVHost(ctx context.Context, cfg dial.Config, m *Client) (string, error) {
-	const tries = 20 // a monitoring user is shown every virtual host
-	var vhosts []struct{ Name string }
+// checkAnyVHost fails for a user who has no virtual host at all. An administrator is shown every one, but can list
+// their own permissions.
+func checkAnyVHost(ctx context.Context, m *Client) error {
+	var vhosts, permissions []struct{}
 	if err := m.Get(ctx, url.Values{"columns": {"name"}}, &vhosts, "its virtual hosts", "vhosts"); err != nil {
-		return "", err
+		return err
 	}
-	for _, vhost := range vhosts[:min(len(vhosts), tries)] {
-		cfg.VHost = vhost.Name
-		d, err := dial.New(cfg)
-		if err != nil {
-			return "", err
-		}
-		greeting, end, failed := greet(ctx, d)
-		end()
-		if failed == nil {
-			name, _ := greeting["cluster_name"].(string)
-			return name, nil
-		}
+
+	unlisted := m.Get(ctx, nil, &permissions, "the user", "users", m.Dialer.User(), "permissions")
+	if len(vhosts) == 0 || (unlisted == nil && len(permissions) == 0) {
+		return errors.New("the user has access to no virtual host")
 	}
-	return "", errors.New("the user has access to no virtual host")
+	return nil
 }
 
 // AsksForManagementLogin reports whether RabbitMQ's API answers at base.

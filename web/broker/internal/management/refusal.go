@@ -1,6 +1,7 @@
 package management
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -10,6 +11,14 @@ import (
 type refusedError string
 
 func (e refusedError) Error() string { return string(e) }
+
+// IsRefusal reports whether the API has refused a request, or has said that it lacks what was asked for. Releases
+// differ in which of the two they do for a virtual host that is closed to the user.
+func IsRefusal(err error) bool {
+	_, refused := errors.AsType[refusedError](err)
+	_, missing := errors.AsType[NotListedError](err)
+	return refused || missing
+}
 
 // cause is why a request was refused. RabbitMQ answers 401 for most of them, and only its reason tells them apart.
 type cause int
