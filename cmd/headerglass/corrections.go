@@ -2,7 +2,9 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/url"
 	"os"
@@ -37,6 +39,37 @@ func (l commandLine) correct(app *kong.Application, env environment) error {
 		return usageError{strings.Join(reasons, ", and ")}
 	}
 	return usageError{strings.Join(reasons, ", and ") + ". Try:\n  " + l.offered(nil, -1)}
+}
+
+// offerQueue adds the command that reads a queue to an error about a name that was taken for a file, or not taken at
+// all. A queue may follow only a URL that is an argument itself, and not one in --amqp or in the environment.
+func (l commandLine) offerQueue(err error, env environment) error {
+	namesBroker := l.has("amqp") || env.get(envPrefix+"_AMQP") != ""
+	if !namesBroker || !l.takes("queue") || l.urlIndex() >= 0 || l.namesSource() || slices.ContainsFunc(l.items, isUnknownFlag) {
+		return err
+	}
+
+	meant := l
+	meant.items = slices.Clone(l.items)
+	blamed := false
+	for i, item := range l.items {
+		if item.flag != "" {
+			continue
+		}
+
+		missing := errors.Is(err, fs.ErrNotExist) && strings.Contains(err.Error(), item.value)
+		unexpected := strings.HasPrefix(err.Error(), "unexpected argument "+item.value)
+		if _, absent := os.Stat(item.value); absent == nil || item.value == "-" || (l.mayContinueSecret(i) && !missing) {
+			return err
+		}
+		blamed = blamed || missing || unexpected
+		meant.items[i] = flagArgument("queue", item.value)
+	}
+
+	if !blamed || l.has("--") {
+		return err
+	}
+	return fmt.Errorf("%w\nIf that is a queue, try:\n  %s", err, meant.offered(nil, -1))
 }
 
 func isUnknownFlag(a argument) bool {

@@ -43,3 +43,34 @@ func TestCorrect_LeavesOtherMistakes(t *testing.T) {
 		}
 	}
 }
+
+func TestOfferQueue(t *testing.T) {
+	t.Parallel()
+	env := environment{"HEADERGLASS_AMQP=amqp://al:zq@127.0.0.1:1"}
+	for typed, want := range map[string]string{ // #nosec G101 -- made-up passwords
+		"query orders.dlq --count":               "query --queue orders.dlq --count",
+		"query a.dlq b.dlq":                      "query --queue a.dlq --queue b.dlq",
+		"export orders.dlq -o -":                 "export --queue orders.dlq -o -",
+		"redrive orders.dlq --all":               "redrive --queue orders.dlq --all",
+		"orders.dlq":                             "--queue orders.dlq",
+		"query --amqp amqp://al:zq@h orders.dlq": "query --amqp 'amqp://al:PASSWORD@h' --queue orders.dlq",
+
+		"query corrections.go orders.dlq": "",
+		"query orders.dlq --fromat csv":   "",
+		"redrive --amqp-password zq zq":   "",
+		"replay orders.dlq":               "",
+	} {
+		code, _, errs := runCLIWith(t, env, "", strings.Fields(typed)...)
+		_, offer, _ := strings.Cut(errs, "If that is a queue, try:\n  headerglass ")
+		if offer, _, _ = strings.Cut(offer, "\n"); code == exitOK || offer != want || strings.Contains(errs, "zq") {
+			t.Errorf("%s: exit code %d: %swant the offer %q", typed, code, errs, want)
+		}
+	}
+
+	wantCode, _, plain := runCLI(t, "", "query", "orders.dlq")
+	code, _, offered := runCLIWith(t, env, "", "query", "orders.dlq")
+	firstLine, _, _ := strings.Cut(plain, "\n")
+	if code != wantCode || !strings.HasPrefix(offered, firstLine) || strings.Contains(plain, "--queue") {
+		t.Errorf("with a broker: exit code %d: %swithout: exit code %d: %s", code, offered, wantCode, plain)
+	}
+}

@@ -198,7 +198,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 	_, unparsed := errors.AsType[*kong.ParseError](err)
 	_, badSpec := errors.AsType[*supervisor.SpecError](err)
 	_, wrong := errors.AsType[usageError](err)
-	err = withoutSecretTail(err, args)
+	err = line.offerQueue(withoutSecretTail(err, args), std.env)
 	if unparsed { // the parser knows -q by its long name
 		err = errors.New(strings.NewReplacer("--q: ", "-q: ", `"--q"`, `"-q"`).Replace(err.Error()))
 	}
