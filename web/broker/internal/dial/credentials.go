@@ -17,6 +17,7 @@ type Tokens struct {
 // credentials are those of one dial or request.
 type credentials struct {
 	username, password string
+	omitted            string // as in Dialer
 	// renew is when a token should be replaced; zero for a password.
 	renew time.Time
 	// management is the login in the management URL, or nil.
@@ -36,7 +37,7 @@ func (d *Dialer) credentials(ctx context.Context) (credentials, error) {
 			return credentials{}, fmt.Errorf("the credentials cannot be read again: %w", err)
 		}
 	}
-	c := credentials{username: now.username, password: now.password, management: managementLogin(cfg)}
+	c := credentials{username: now.username, password: now.password, omitted: now.omitted, management: managementLogin(cfg)}
 	if cfg.Tokens != nil {
 		var err error
 		if c.password, c.renew, err = cfg.Tokens.Get(ctx); err != nil {

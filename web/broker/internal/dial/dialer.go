@@ -61,6 +61,7 @@ type Dialer struct {
 	vhost              string
 	symfony            foreignAddress // zero unless the URL may be Symfony's
 	username, password string
+	omitted            string      // what the login lacks, and the library has filled in with guest
 	urlPassword        string      // not used where another one was given, but as secret
 	mechanisms         []mechanism // to log in with, the best first
 	caFile             string
@@ -139,6 +140,7 @@ func New(cfg Config) (*Dialer, error) {
 	if cfg.Password != "" {
 		d.password = cfg.Password
 	}
+	d.omitted = omittedOfLogin(u.User, cfg)
 	if cfg.VHost == "" {
 		d.symfony = readSymfony(u, d)
 	}

@@ -122,6 +122,8 @@ func (d *Dialer) handshakeSentence(address string, err error, seen evidence) (so
 	case begin == "" || (begin[0] == tlsAlert && !d.secure):
 		return KindProtocol, fmt.Sprintf(
 			"%s closed the connection without an answer in AMQP: does it expect TLS? A TLS port needs amqps://", address)
+	case errors.Is(err, amqp.ErrCredentials) && d.current().omitted != "" && !d.byCertificate.Load() && !d.nameless():
+		return KindLogin, fmt.Sprintf("%s closed the connection at login: %s", address, d.current().omission())
 	case errors.Is(err, amqp.ErrCredentials):
 		return KindLogin, fmt.Sprintf("%s closed the connection at login: user name or password are probably wrong", address)
 	case errors.Is(err, amqp.ErrVhost):

@@ -2,6 +2,7 @@ package dial
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
 	"time"
 )
@@ -22,6 +23,29 @@ func userIdentity(name string) Identity {
 	return Identity{Name: fmt.Sprintf("user %q", name), Fault: wrongPassword}
 }
 
+// omittedOfLogin returns the part of the login that nobody has given, or "".
+func omittedOfLogin(inURL *url.Userinfo, cfg Config) string {
+	_, hasPassword := inURL.Password()
+	hasPassword = hasPassword || cfg.Password != ""
+	hasUser := inURL != nil || cfg.Username != ""
+	_, isToken := claimsOf(cfg.Password) // it names its user
+
+	switch {
+	case cfg.Tokens != nil, isToken, hasUser && hasPassword:
+		return ""
+	case hasUser:
+		return "password"
+	case hasPassword:
+		return "user name"
+	}
+	return "login"
+}
+
+// omission is the Fault of a login of which a part is omitted.
+func (c credentials) omission() string {
+	return fmt.Sprintf("the URL has no %s; write it as in amqp://USER:PASSWORD@HOST", c.omitted)
+}
+
 // identity tells a token from a password. A token may also be given as the password.
 func (d *Dialer) identity(as credentials) Identity {
 	token, isToken := claimsOf(as.password)
@@ -29,6 +53,10 @@ func (d *Dialer) identity(as credentials) Identity {
 	switch {
 	case !as.renew.IsZero():
 		id.Name += fmt.Sprintf(" of client %q", d.cfg.Tokens.ClientID)
+	case !isToken && as.omitted != "":
+		id = userIdentity(as.username)
+		id.Fault = as.omission()
+		return id
 	case !isToken:
 		return userIdentity(as.username)
 	}
@@ -50,7 +78,7 @@ func (d *Dialer) current() credentials {
 	if c := d.latest.Load(); c != nil {
 		return *c
 	}
-	return credentials{username: d.username, password: d.password}
+	return credentials{username: d.username, password: d.password, omitted: d.omitted}
 }
 
 // who names the broker's user. The broker takes it from a certificate or a token, whatever the URL says.
@@ -60,6 +88,9 @@ func (d *Dialer) who() string {
 	}
 	if _, isToken := claimsOf(d.current().password); isToken && d.cfg.Tokens == nil {
 		return "the user of the OAuth 2 token"
+	}
+	if d.current().omitted == "login" && !d.nameless() {
+		return userIdentity(d.User()).Name + " (the URL has no login)"
 	}
 	return userIdentity(d.User()).Name
 }

@@ -45,3 +45,28 @@ func TestCertificateLoginDoesNotBlameGuest(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalSaysWhatTheURLLacks(t *testing.T) {
+	for _, tc := range []struct {
+		cfg  Config
+		want string
+	}{
+		{Config{URL: "amqp://broker.invalid"}, "the URL has no login"},
+		{Config{URL: "amqp://ann@broker.invalid"}, "the URL has no password"},
+		{Config{URL: "amqp://broker.invalid", Username: "ann"}, "the URL has no password"},
+		{Config{URL: "amqp://broker.invalid", Password: "hunter2"}, "the URL has no user name"},
+		{Config{URL: "amqp://broker.invalid", Username: "ann", Password: "hunter2"}, wrongPassword},
+		{Config{URL: "amqp://guest:guest@broker.invalid"}, wrongPassword}, // #nosec G101 -- the default login
+	} {
+		tc.cfg.ManagementURL = "http://broker.invalid"
+		d := newTestDialer(t, tc.cfg)
+
+		id, err := d.Authorize(httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://broker.invalid", nil), nil)
+		if got := d.refusedLogin(); err != nil || !strings.HasPrefix(id.Fault, tc.want) || !strings.Contains(got, tc.want) {
+			t.Errorf("%s: got %q, and %q, %v for the API; want %q", d, got, id.Fault, err, tc.want)
+		}
+		if got := d.who(); strings.Contains(got, "has no login") != strings.HasSuffix(tc.want, "has no login") {
+			t.Errorf("%s: a missing permission is blamed on %s", d, got)
+		}
+	}
+}

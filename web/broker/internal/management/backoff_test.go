@@ -128,7 +128,7 @@ func TestSourcesThatOpenTogetherShareTheRefusal(t *testing.T) {
 		var opening sync.WaitGroup
 		for range 64 {
 			opening.Go(func() {
-				if _, err := client.QueueWithPolicies(t.Context(), "q0", new(any), "q0"); !strings.Contains(fmt.Sprint(err), "wrong user") {
+				if _, err := client.QueueWithPolicies(t.Context(), "q0", new(any), "q0"); !strings.Contains(fmt.Sprint(err), `refused user "al": the URL has no password`) {
 					t.Errorf("got %v, want the refusal", err)
 				}
 			})
