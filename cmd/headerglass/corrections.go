@@ -105,7 +105,7 @@ type brokerAddress struct {
 
 // parseBrokerAddress does without url.Parse, which takes a part of a password with an unescaped / for the port.
 func parseBrokerAddress(text string) (a brokerAddress, ok bool) {
-	form := regexp.MustCompile(`(?s)^(?:(\w+)://)?(?:([^:]+)?(:.*)?@)?(\[[\da-fA-F:]+\]|[\w.-]+)(?::(\d{1,5}))?([/?].*)?$`)
+	form := regexp.MustCompile(`(?s)^(?:([\w+.-]+)://)?(?:([^:]+)?(:.*)?@)?(\[[\da-fA-F:]+\]|[\w.-]+)(?::(\d{1,5}))?([/?].*)?$`)
 	part := form.FindStringSubmatch(spelled.URL(text))
 	if part == nil || strings.HasPrefix(text, "@") {
 		return brokerAddress{host: "HOST"}, false
@@ -149,7 +149,10 @@ func (a brokerAddress) String() string {
 	a.port = cmp.Or(map[string]string{"15672": amqpPort, "15671": amqpTLSPort}[a.port], a.port) // of the management UI
 
 	u := url.URL{Scheme: cmp.Or(a.scheme, "amqp"), Host: a.host}
-	if a.port == amqpTLSPort && a.scheme == "" {
+	if strings.ContainsAny(a.scheme, "+-") { // such as amqp+ssl
+		u.Scheme = "amqp"
+	}
+	if (a.port == amqpTLSPort && a.scheme == "") || regexp.MustCompile(`(?i)^amqps|[+-](ssl|tls)`).MatchString(a.scheme) {
 		u.Scheme = "amqps"
 	}
 	if a.port != "" {

@@ -74,3 +74,20 @@ func TestOfferQueue(t *testing.T) {
 		t.Errorf("with a broker: exit code %d: %swithout: exit code %d: %s", code, offered, wantCode, plain)
 	}
 }
+
+func TestSchemeWithATransportIsNoUser(t *testing.T) {
+	t.Parallel()
+	for typed, want := range map[string]string{ // #nosec G101 -- made-up passwords
+		"amqp+ssl://app:zq@h/shop":                   "Try: amqps://app:PASSWORD@h/shop",
+		"query amqp+ssl://app:zq@h/shop orders":      "Try: amqps://app:PASSWORD@h/shop",
+		"query --amqp amqp+ssl://app:zq@h --queue q": "Try: amqps://app:PASSWORD@h/%2F",
+		"amqp+ssl://app:zq@h orders --vhost shop":    "'amqps://app:PASSWORD@h/shop' orders",
+		"qeury amqp+ssl://app:zq;zq@h orders":        "query 'amqp+ssl://app:PASSWORD@h' orders",
+		"sqla+postgresql://app:zq@h/db":              "unexpected argument",
+	} {
+		code, out, errs := runCLI(t, "", strings.Fields(typed)...)
+		if code != exitUsage || !strings.Contains(errs, want) || strings.Contains(out+errs, "zq") {
+			t.Errorf("%s: exit code %d: %s%swant %s", typed, code, out, errs, want)
+		}
+	}
+}

@@ -204,7 +204,7 @@ func offeredWord(word string) string {
 	switch {
 	case flag != "" && value == "":
 		return flag
-	case regexp.MustCompile(`^\w+://`).MatchString(address): // it is not encoded, because the user fills in the password
+	case regexp.MustCompile(`^[\w+.-]+://`).MatchString(address): // it is not encoded, because the user fills in the password
 		login := regexp.MustCompile(`(?s)(://[^:]*:).*@`)
 		return flag + shellword.Literal(login.ReplaceAllString(address, "${1}"+passwordPlaceholder+"@"))
 	}

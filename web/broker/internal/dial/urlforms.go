@@ -28,9 +28,12 @@ func standardURL(text string) (string, error) {
 	case "amqps", "pyamqps":
 		return "amqps:" + rest, nil
 	case "rabbitmq", "rabbitmqs":
-		return "", fmt.Errorf("%s. Try: %s", rule, readMassTransit(scheme, rest))
+		return "", fmt.Errorf("%s. Try: %s", rule, readForeignURL(scheme, rest))
 	}
 
+	if regexp.MustCompile(`^((py)?amqp|(lib)?rabbitmq)s?([+-]\w+)+$`).MatchString(scheme) { // such as amqp+ssl
+		return "", fmt.Errorf("%s. Try: %s", rule, readForeignURL(scheme, rest))
+	}
 	if address := readConnectionString(text); address.hosts != "" {
 		return "", fmt.Errorf("%s, and this is a .NET connection string. Try: %s", rule, address)
 	}
@@ -62,10 +65,10 @@ type foreignAddress struct {
 	noLogin     bool // the default login is meant
 }
 
-// readMassTransit reads //user:password@host/vhost/queue. It does without url.Parse, which takes a part of a
-// password with an unescaped / for the port.
-func readMassTransit(scheme, rest string) foreignAddress {
-	address := foreignAddress{secure: scheme == "rabbitmqs"}
+// readForeignURL reads //user:password@host/vhost, to which MassTransit adds /queue. It does without url.Parse, which
+// takes a part of a password with an unescaped / for the port.
+func readForeignURL(scheme, rest string) foreignAddress {
+	address := foreignAddress{secure: regexp.MustCompile(`(amqp|rabbitmq)s|ssl|tls`).MatchString(scheme)}
 	rest = strings.TrimPrefix(rest, "//")
 
 	if at := strings.LastIndex(rest, "@"); at >= 0 {
