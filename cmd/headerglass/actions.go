@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/user"
+	"regexp"
 	"strings"
 	"time"
 
@@ -199,6 +200,9 @@ func (f *actionFlags) act(
 	if _, _, err := cfg.Location(); err != nil {
 		return asUsage(err)
 	}
+	if isBrokerTarget(ctx, cfg, r.To) {
+		return errBrokerTarget
+	}
 	r.User = localUser()
 	r.Limit = f.Limit
 	r.Rate = f.Rate
@@ -237,6 +241,26 @@ func (f *actionFlags) act(
 	err = conclude(std, r.Verb, report, err)
 	printLines(std.out, f.line.offerRest(report, std.env))
 	return err
+}
+
+// errBrokerTarget does not repeat the address, which may have a password.
+var errBrokerTarget = errors.New("--to takes a queue of the same virtual host, and not a broker's address. " +
+	"To copy messages elsewhere, save them with headerglass export, and send that file with headerglass publish")
+
+// isBrokerTarget reports whether the value of --to is a broker's address. A queue may be named like one, so the broker
+// decides. A URL with a password is not sent to it, since it logs the name of a missing queue.
+func isBrokerTarget(ctx context.Context, cfg broker.Config, to string) bool {
+	if regexp.MustCompile(`(?s)://[^/]*:.*@`).MatchString(to) {
+		return true
+	}
+
+	address, _ := parseBrokerAddress(to)
+	if !isBrokerAddress(to) && !isWebURL(to) && !address.hasPassword {
+		return false
+	}
+
+	lister, err := broker.NewLister(cfg)
+	return err == nil && lister.Lacks(ctx, to)
 }
 
 // conclude prints the report, and returns what decides the exit code.
