@@ -78,7 +78,7 @@ func (c *demoCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error 
 		readings = append(readings, shipping)
 		go func() { fed <- traffic.FeedEstate(feedCtx, endpoint, cfg) }()
 	}
-	x := exploration{specs: readings, single: "demo --single has one source"}
+	x := exploration{specs: readings, single: "demo --single has one source", enabling: demoAdvice()}
 	if !c.Single {
 		x.firstMessages, x.trialWait = traffic.Orders, demoTrialWait
 		x.listed = c.reading(endpoint, broker.Config{ManagementURL: readings[0].Broker.ManagementURL}).Broker

@@ -124,6 +124,8 @@ type exploration struct {
 	everyVHost, deadLetters bool
 	// single says how the command can serve one source instead of several.
 	single string
+	// enabling says how the command can offer what its page lacks.
+	enabling enablingAdvice
 	// journal, if set, allows actions. With a login, only operators may take them.
 	journal string
 	// pastActions is the journal to read, also without actions.
@@ -183,6 +185,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	defer sup.Close()
 	cfg := f.pageConfig(log)
 	cfg.Remedies.Single, cfg.FirstMessages = x.single, x.firstMessages
+	x.enabling.addTo(&cfg.Remedies)
 	cfg.Remedies.Body = f.bodyRemedy(x.specs)
 	if cfg.Dialect, err = f.dialect(); err != nil {
 		return err
@@ -236,12 +239,9 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 		ExportLimit:    f.ExportLimit,
 		NoExports:      f.NoExports,
 		Remedies: web.Remedies{
-			Host:    "allow it with --allow-host",
-			Memory:  "raise --memory to keep more",
-			Paste:   "use headerglass decode for larger input",
-			Queues:  "start headerglass with --management URL",
-			Actions: "start headerglass with --allow-actions",
-			Pick:    "start headerglass with --pick to allow it",
+			Host:   "allow it with --allow-host",
+			Memory: "raise --memory to keep more",
+			Paste:  "use headerglass decode for larger input",
 		},
 	}
 }

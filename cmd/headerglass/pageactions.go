@@ -19,13 +19,16 @@ func (f *explorerFlags) private() bool {
 	return isLoopback(host) && !f.login() && len(f.TrustedProxy)+len(f.AllowHost) == 0
 }
 
+// needsOperator reports whether actions would be open to more people than could have started the command.
+func (f *explorerFlags) needsOperator() bool { return len(f.Operator) == 0 && !f.private() }
+
 // allow lets the page of x take actions, if the flags ask for that.
 func (f *pageActionFlags) allow(x *exploration, page *explorerFlags, env environment) (err error) {
 	x.pastActions, _ = f.journalDir(env) // only actions need one
 	switch {
 	case !f.AllowActions:
 		return nil
-	case len(page.Operator) == 0 && !page.private():
+	case page.needsOperator():
 		return usageError{"--allow-actions needs a login and --operator NAME beyond loopback, " +
 			"and with a login, --trusted-proxy or --allow-host"}
 	}

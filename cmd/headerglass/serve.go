@@ -296,6 +296,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		}
 	}
 	x := exploration{specs: list, pick: c.Pick, holdGiven: c.holdGiven, deadLetters: c.DeadLetters}
+	x.enabling = c.serveAdvice()
 	if err := c.allow(&x, &c.explorerFlags, std.env); err != nil {
 		return err
 	}
