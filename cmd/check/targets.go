@@ -67,6 +67,7 @@ func timings() []figure {
 		{"BenchmarkRoundTrips/keys-without-api", "trips", atMost, 80, "the same without the management API", nil},
 		{"BenchmarkMixedRoutes/loopback", "mixed/one", atMost, 1.5, "redrive over alternating routes, time over one route", units("s/mixed", "s/one")},
 		{"BenchmarkMixedRoutes/30ms", "mixed/one", atMost, 1.5, "the same at a round trip of 30 ms", units("s/mixed", "s/one")},
+		{"BenchmarkPublishTo", "to/exchange", atLeast, 0.8, "publish --to, rate over publish --exchange", units("to-msgs/s", "exchange-msgs/s")},
 		{"BenchmarkScattered/classic", "move/dry-run", atMost, 3, "broker CPU for a fifth, over a dry run", cpu},
 		{"BenchmarkScattered/quorum", "move/dry-run", atMost, 3, "the same on a quorum queue", cpu},
 		{"BenchmarkScattered/quorum-channels", "move/dry-run", atMost, 3, "the same with --channels 204", cpu},

@@ -85,7 +85,7 @@ func examples(command string) []string {
 		},
 		"publish": {
 			"publish " + exampleURL + " --exchange orders --dry-run export.zip",
-			"publish " + exampleURL + " --exchange '' --routing-key test.queue export.zip",
+			"publish " + exampleURL + " --to test.queue export.zip",
 		},
 		"redrive": {
 			"redrive " + exampleURL + " orders.dlq -q '$failure.reason = rejected' --dry-run",

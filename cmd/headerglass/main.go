@@ -8,7 +8,7 @@
 //	headerglass relay     stands between clients and their broker, and shows what passes
 //	headerglass query     counts or prints matching messages of a broker, files or an explorer
 //	headerglass export    messages of files as another file: Parquet, JSON lines, zip, CSV, pcapng
-//	headerglass publish   messages of an export, byte for byte, on an exchange
+//	headerglass publish   messages of an export, into a queue or on an exchange
 //	headerglass redrive, move, delete    chosen messages of a queue, with the originals in a journal
 //	headerglass journal, restore         past actions, and the way back
 //	headerglass decode    one field table from a file or standard input, as text or JSON
@@ -72,7 +72,7 @@ type cli struct {
 	Relay   relayCmd   `cmd:"" group:"Browse messages on a web page:" help:"Proxy client connections to a broker, and browse their messages."`
 	Query   queryCmd   `cmd:"" group:"Read and save messages:" help:"Count or print messages from a broker, files or another headerglass."`
 	Export  exportCmd  `cmd:"" group:"Read and save messages:" help:"Write the messages of a queue, files or histories to a file."`
-	Publish publishCmd `cmd:"" group:"Send and remove messages:" help:"Publish exported messages to an exchange, byte for byte."`
+	Publish publishCmd `cmd:"" group:"Send and remove messages:" help:"Publish exported messages to a queue or an exchange."`
 	Redrive redriveCmd `cmd:"" group:"Send and remove messages:" help:"Send chosen dead letters back to the queues where they failed."`
 	Move    moveCmd    `cmd:"" group:"Send and remove messages:" help:"Move chosen messages to another queue."`
 	Delete  deleteCmd  `cmd:"" group:"Send and remove messages:" help:"Remove chosen messages from a queue, and keep them in the journal."`

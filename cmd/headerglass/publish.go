@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/alecthomas/kong"
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
@@ -32,6 +33,7 @@ type publishCmd struct {
 	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay. A hyphen (-) means standard input. To publish one message of an unpacked zip export, name its content-header.bin and then its body.bin."`
 
 	connectionFlags `group:"Broker:"`
+	To              *string  `placeholder:"QUEUE" help:"Put the messages into this queue only, with their routing keys. From an export of several queues, only those recorded for this one are taken." env:"-"`
 	Exchange        *string  `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
 	RoutingKey      *string  `placeholder:"KEY"  help:"Routing key for all messages, instead of each message's own."`
 	Rate            float64  `placeholder:"N"    help:"Maximum messages per second; 0 for no limit." default:"0"`
@@ -44,11 +46,18 @@ type publishCmd struct {
 }
 
 // AfterApply refuses what cannot be meant.
-func (c *publishCmd) AfterApply() error {
+func (c *publishCmd) AfterApply(kctx *kong.Context) error {
+	if c.To != nil && !typed(kctx, "exchange") { // serve shares the variable
+		c.Exchange = new("")
+	}
 	switch {
+	case c.To != nil && typed(kctx, "exchange"):
+		return usageError{"give either --to QUEUE or --exchange NAME"}
+	case c.To != nil && (*c.To == "" || len(*c.To) > 255):
+		return usageError{"--to needs the name of a queue, of up to 255 bytes"}
 	case c.Exchange == nil:
 		return usageError{
-			"publish requires --exchange NAME, or --exchange '' for the default exchange, which routes by queue name",
+			"publish requires --to QUEUE, --exchange NAME, or --exchange '' for the default exchange, which routes by queue name",
 		}
 	case c.Rate < 0 || c.Count < 0:
 		return usageError{"--rate and --count must not be negative"}
@@ -77,7 +86,8 @@ func (c *publishCmd) acceptsRedacted(env environment) bool {
 type parcel struct {
 	broker.Publication
 	file   string
-	number int // in the file, from 1
+	source string // as the file records it, or ""
+	number int    // in the file, from 1
 	method wire.Method
 	// A message whose body was redacted cannot be sent, so redacted is false for it.
 	redacted, bodyRedacted bool
@@ -85,8 +95,10 @@ type parcel struct {
 }
 
 func (p parcel) String() string {
-	return fmt.Sprintf("message %d of %s (routing key %q)", p.number, p.file, p.RoutingKey)
+	return fmt.Sprintf("%s (routing key %q)", p.place(), p.RoutingKey)
 }
+
+func (p parcel) place() string { return fmt.Sprintf("message %d of %s", p.number, p.file) }
 
 // Run publishes the messages of the files, after it has said what and where.
 func (c *publishCmd) Run(ctx context.Context, std stdio) error {
@@ -104,14 +116,30 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 		fmt.Fprintln(std.out, "Nothing was published: the files contain no messages.")
 		return nil
 	}
-	for _, line := range c.plan(parcels, notes, publisher, std.env) {
+	var target *publishTarget
+	if c.To == nil {
+		target = c.exchangeTarget(publisher, parcels)
+	} else {
+		if isBrokerTarget(ctx, cfg, *c.To) {
+			return usageError{"--to takes a queue, and not a broker's address: give that with --amqp"}
+		}
+		router, err := broker.NewRouter(cfg)
+		if err != nil {
+			return usageError{err.Error()}
+		}
+		defer router.Close()
+		if target, err = c.queueTarget(ctx, router, publisher, parcels); err != nil {
+			return err
+		}
+	}
+	for _, line := range c.plan(target, notes, std.env) {
 		fmt.Fprintln(std.out, line)
 	}
 	if c.DryRun {
 		fmt.Fprintln(std.out, "Nothing was published: this was a dry run.")
 		return nil
 	}
-	if !c.acceptsRedacted(std.env) && slices.ContainsFunc(parcels, func(p parcel) bool { return p.redacted }) {
+	if !c.acceptsRedacted(std.env) && slices.ContainsFunc(target.parcels, func(p parcel) bool { return p.redacted }) {
 		return usageError{"nothing was published: the messages have redacted values, which consumers would take " +
 			"for real ones; use an export made without --redact, or add --accept " + acceptRedacted}
 	}
@@ -120,7 +148,7 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 			return err
 		}
 	}
-	return publishAll(ctx, std, publisher, parcels)
+	return publishAll(ctx, std, target)
 }
 
 // read reads every file, in their order. The notes are lines for the plan.
@@ -168,9 +196,6 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 			parcels = append(parcels, more...)
 			notes = append(notes, fileNotes...)
 		}
-	}
-	if c.Count > 0 {
-		parcels = parcels[:min(c.Count, len(parcels))]
 	}
 	for i := range parcels {
 		if c.RoutingKey != nil {
@@ -248,7 +273,7 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.S
 		}
 		parcels = append(parcels, parcel{
 			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
-			file:        name, number: len(parcels) + 1, method: m.Method(),
+			file:        name, number: len(parcels) + 1, method: m.Method(), source: m.Origin().RecordedSource(m.Seq()),
 			redacted: m.Redacted() && !m.BodyRedacted(), bodyRedacted: m.BodyRedacted(),
 			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag, edited: string(m.ConsumerTag()) == capture.EditedTag,
 		})
@@ -306,28 +331,22 @@ func ask(std stdio) error {
 
 // publishAll publishes and says what became of each message that is not confirmed. Where the broker
 // ends the connection at one, those behind it go over another.
-func publishAll(ctx context.Context, std stdio, publisher *broker.Publisher, parcels []parcel) error {
+func publishAll(ctx context.Context, std stdio, target *publishTarget) error {
+	parcels := target.parcels
 	done := newProgress(unscrubbed(std.err), len(parcels), "publishing")
-	publisher.Blocked = func(reason string) {
-		if reason != "" {
-			done.say("The broker has blocked publishing: " + reason)
-		}
-	}
 	var unconfirmed []broker.Outcome
 	var err error
 	fates := map[broker.Fate]int{}
 	for from, next := 0, 0; from < len(parcels); from = next {
 		next = len(parcels)
 		var told []broker.Outcome
-		var ended atomic.Bool // the rest need not be listed as unsent one by one
-		err = publisher.Publish(ctx, publications(parcels[from:], &ended), func(o broker.Outcome) {
+		err = target.send(ctx, from, done, func(o broker.Outcome) {
 			o.Index += from
 			switch o.Fate {
 			case broker.Confirmed:
 				fates[o.Fate]++
 				done.add()
 			case broker.Unsent:
-				ended.Store(true)
 			default:
 				told = append(told, o)
 			}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/web/broker"
 )
 
 // The plan lists so many routing keys, and so many messages for each caveat.
@@ -17,15 +16,16 @@ const (
 )
 
 // plan says what is going to be published, and what may come of it. notes are about the files.
-func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Publisher, env environment) []string {
+func (c *publishCmd) plan(target *publishTarget, notes []string, env environment) []string {
+	parcels := target.parcels
 	files := map[string]bool{}
 	keys := map[string]int{}
 	counts, examples := map[string]int{}, map[string][]string{}
 	var caveats []string
-	for _, p := range parcels {
+	for i, p := range parcels {
 		files[p.file] = true
 		keys[string(p.RoutingKey)]++
-		texts := publisher.Caveats(p.Publication)
+		texts := target.caveats(i)
 		switch {
 		case p.bodyRedacted:
 			texts = []string{"with a redacted body, which cannot be published"}
@@ -49,7 +49,7 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 		}
 	}
 	lines := []string{fmt.Sprintf("%s of %s, to %s",
-		plural.Of(len(parcels), "message"), plural.Of(len(files), "file"), publisher.Target())}
+		plural.Of(len(parcels), "message"), plural.Of(len(files), "file"), target.name)}
 	for i, key := range slices.Sorted(maps.Keys(keys)) {
 		if i == plannedKeys {
 			lines = append(lines, fmt.Sprintf("  and %s more", plural.Of(len(keys)-plannedKeys, "routing key")))
@@ -57,7 +57,7 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 		}
 		lines = append(lines, fmt.Sprintf("  %s with routing key %q", plural.Of(keys[key], "message"), key))
 	}
-	lines = append(lines, notes...)
+	lines = slices.Concat(lines, target.notes, notes)
 	for _, text := range caveats {
 		lines = append(lines, plural.Of(counts[text], "message")+" "+text+".")
 		lines = append(lines, "  "+strings.Join(examples[text], "\n  "))
@@ -66,6 +66,9 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 		}
 	}
 	unchecked := "Not checked: a queue at its length limit drops its oldest message for each new one, by default."
+	if c.To != nil {
+		unchecked = "Not checked: policies, and what others publish meanwhile. A queue at its length limit drops its oldest message for each new one, by default."
+	}
 	if *c.Exchange != "" {
 		unchecked += " If the exchange has an alternate exchange, a message that only that one routes is confirmed too."
 	}

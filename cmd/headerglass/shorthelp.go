@@ -92,6 +92,7 @@ func commonFlags(command string) []string {
 			filter, since, deadLetters, stream,
 		},
 		"publish": {
+			"--to QUEUE\tPut the messages into this queue only",
 			"--exchange NAME\tExchange to publish to; '' routes by queue name",
 			"--routing-key KEY\tInstead of each message's own",
 			"--count N\tOnly the first N messages",

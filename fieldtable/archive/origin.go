@@ -21,6 +21,8 @@ type Origin struct {
 	left    *atomic.Pointer[func(seq uint64) bool] // see Archive.MarkLeft
 	skipped *atomic.Pointer[func(Message) string]  // see Archive.MarkSkipped
 	noTime  *noTimeMarks                           // see Archive.MarkNoTime
+
+	recorded *atomic.Pointer[[]recordedRun] // see Writer.SetRecordedSource
 }
 
 // Redacts reports whether the archive that the messages are in has a Config.Redact. o may be nil.

@@ -147,18 +147,20 @@ func (r *columnReader) buildOrigin(g archive.Segment, b *archive.ColumnBuilder) 
 	if r.condition.prop == nil {
 		return false
 	}
-	text, ok := originText(g.Origin(), r.condition.prop.name)
-	switch {
-	case !ok:
-	case text == "":
-		b.NoneUntil(g.Len())
-	default:
-		r.entry = append(append(r.entry[:0], entryText), text...)
-		for range g.Len() {
-			b.Value(r.entry)
-		}
+	name := r.condition.prop.name
+	if _, ok := originText(g.Origin(), 0, name); !ok {
+		return false
 	}
-	return ok
+	for i := range g.Len() {
+		text, _ := originText(g.Origin(), seqAt(g, i), name)
+		if text == "" {
+			b.None()
+			continue
+		}
+		r.entry = append(append(r.entry[:0], entryText), text...)
+		b.Value(r.entry)
+	}
+	return true
 }
 
 // add adds what the message in the scratch memory has, whose shape leaves that open.

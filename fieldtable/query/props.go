@@ -126,7 +126,7 @@ func fact(name string, kind propertyKind, meaning string, load func(*archive.Mes
 // origin is a fact of the archive that holds the message, which may not be known.
 func origin(name, meaning string) property {
 	return property{name, propertyText, meaning, func(s *Scratch, d *datum) presence {
-		text, _ := originText(s.message.Origin(), name)
+		text, _ := originText(s.message.Origin(), s.message.Seq(), name)
 		if text == "" {
 			return absent
 		}
@@ -136,12 +136,14 @@ func origin(name, meaning string) property {
 	}}
 }
 
-// originText is what an origin says of a property. ok is false where that is none of its facts.
-func originText(o *archive.Origin, name string) (text string, ok bool) {
+// originText is what an origin says of a property of a message. ok is false where that is none of its facts.
+func originText(o *archive.Origin, seq uint64, name string) (text string, ok bool) {
 	switch {
 	case o == nil:
 	case name == "source":
 		return o.Source, true
+	case name == "queue" && o.Queue == "":
+		return o.RecordedSource(seq), true
 	case name == "queue":
 		return o.Queue, true
 	}

@@ -159,6 +159,8 @@ type Outcome struct {
 	Fatal bool
 	// ByTarget says that the message was nacked or returned, so that the next one would be, too.
 	ByTarget bool
+	// Returned says that a Refused message was routed to no queue.
+	Returned bool
 }
 
 var (

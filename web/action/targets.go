@@ -148,6 +148,17 @@ func (t *target) noRoom() string {
 
 // risks names the ways in which the queue can drop what is sent to it.
 func (t *target) risks() (notes []string) {
+	switch f := t.facts; {
+	case unmeasured(f):
+		notes = append(notes, fmt.Sprintf("Queue %q %s.", t.queue, unmeasuredRisk))
+	case roomOf(f).limited() && !refusesAtLimit(f):
+		notes = append(notes, fmt.Sprintf("Queue %q has a length limit, at which it drops its oldest messages. Sending stops before that limit.", t.queue))
+	}
+	return append(notes, t.lifetimeRisks()...)
+}
+
+// lifetimeRisks are those of the risks that do not depend on how much is sent.
+func (t *target) lifetimeRisks() (notes []string) {
 	f := t.facts
 	add := func(applies bool, text string) {
 		if applies {
@@ -155,8 +166,6 @@ func (t *target) risks() (notes []string) {
 		}
 	}
 	unconsumed := f.Depth.Consumers == 0
-	add(unmeasured(f), unmeasuredRisk)
-	add(roomOf(f).limited() && !unmeasured(f) && !refusesAtLimit(f), "has a length limit, at which it drops its oldest messages. Sending stops before that limit")
 	add(f.MessageTTL && unconsumed, "has a message TTL and no consumer: it drops or dead-letters the messages when they expire")
 	add(f.QueueTTL && unconsumed, "expires and has no consumer: it is deleted with its messages if it stays unused")
 	add(f.Exclusive, "is exclusive: it is deleted with its messages when its connection closes")

@@ -189,6 +189,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	}, func(o Outcome) {
 		tell(action.Outcome{
 			Index: o.Index, Fate: fates[o.Fate], Reason: o.Reason, Fatal: o.Fatal, ByTarget: o.Fate == Returned || o.Reason == nackReason,
+			Returned: o.Fate == Returned,
 		})
 	})
 	if err != nil || ctx.Err() != nil {

@@ -25,6 +25,7 @@ const EditedTag = "headerglass: edited"
 // either side. A member that is not there is nil.
 type exportLine struct {
 	typedjson.Message
+	Source     recordedSource  `json:"source"`
 	Dialect    json.RawMessage `json:"dialect"`
 	Properties json.RawMessage `json:"properties"`
 	Headers    json.RawMessage `json:"headers"`

@@ -124,7 +124,10 @@ func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, l
 
 // folder takes a message. left is how many octets may still be unpacked.
 func (s *streams) folder(d *folder, left *int64) error {
-	var e typedjson.Message
+	var e struct {
+		typedjson.Message
+		Source recordedSource `json:"source"`
+	}
 	var err error
 	if e.ContentHeader, err = d.header.read(maxFrame, errHeader, left); err != nil {
 		return err
@@ -160,7 +163,7 @@ func (s *streams) folder(d *folder, left *int64) error {
 	if err := checkAddress(delivery.Exchange, delivery.RoutingKey); err != nil {
 		return &Error{Entry: d.message.name, Err: err}
 	}
-	s.record(&delivery, e.Received, e.Body, removed)
+	s.recordFrom(e.Source, &delivery, e.Received, e.Body, removed)
 	return nil
 }
 

@@ -130,6 +130,12 @@ type recorder struct {
 }
 
 func (r *recorder) record(d *wire.Delivery, received time.Time, body []byte, removed []archive.Span) {
+	r.recordFrom("", d, received, body, removed)
+}
+
+// recordFrom is record for a message whose file names its source.
+func (r *recorder) recordFrom(source recordedSource, d *wire.Delivery, received time.Time, body []byte, removed []archive.Span) {
+	r.writer.SetRecordedSource(string(source))
 	r.writer.BeginRedacted(d, received, removed)
 	r.writer.Body(body)
 	r.writer.Commit()

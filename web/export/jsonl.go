@@ -38,10 +38,10 @@ func (e *jsonlWriter) Write(m archive.Message) error {
 		return err
 	}
 	if e.s.More || e.s.Incomplete != "" || e.s.Late != nil {
-		e.buf, err = typedjson.WriteWhole(&e.line, e.buf, m, e.s.dialect(m))
+		e.buf, err = typedjson.WriteWhole(&e.line, e.buf, asRecorded(m), e.s.dialect(m))
 		return err
 	}
-	if e.buf, err = typedjson.WriteWhole(e.w, e.buf, m, e.s.dialect(m)); err != nil {
+	if e.buf, err = typedjson.WriteWhole(e.w, e.buf, asRecorded(m), e.s.dialect(m)); err != nil {
 		return err
 	}
 	_, err = e.w.Write([]byte{'\n'})

@@ -42,7 +42,7 @@ type parquetWriter struct {
 
 func (w parquetWriter) Write(m archive.Message) error {
 	w.SetDialect(w.selection.dialect(m))
-	return w.Writer.Write(m)
+	return w.Writer.Write(asRecorded(m))
 }
 
 func (w parquetWriter) Close() error {
@@ -56,5 +56,5 @@ type bulkWriter struct {
 }
 
 func (w bulkWriter) Write(m archive.Message) error {
-	return w.BulkWriter.Write(m, w.selection.dialect(m))
+	return w.BulkWriter.Write(asRecorded(m), w.selection.dialect(m))
 }

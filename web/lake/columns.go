@@ -4,6 +4,7 @@ import "github.com/parquet-go/parquet-go"
 
 // The columns that a message is made again from.
 const (
+	colSource        = "source"
 	colReceived      = "received"
 	colExchange      = "exchange"
 	colRoutingKey    = "routing_key"

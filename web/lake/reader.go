@@ -36,6 +36,8 @@ type Row struct {
 	Method  wire.Method // Deliver where the file does not say
 	// Reconstructed says that the message came from another tool's JSON; see [wire.ReconstructedTag].
 	Reconstructed bool
+	// Source is the name of the place that the message was read from; "" where the file does not say.
+	Source string
 
 	marked bool // the row has a value in the column redacted
 }
@@ -89,6 +91,7 @@ func wantedColumns() []wanted {
 		octetsOf(colRedacted, "text", false, func(r *Row, b []byte) {
 			r.Removed, r.marked = redacted.Marks(b).Spans(r.ContentHeader), true
 		}),
+		octetsOf(colSource, "text", false, func(r *Row, b []byte) { r.Source = string(b) }),
 		octetsOf(colMethod, "text", false, func(r *Row, b []byte) {
 			r.Method, r.Reconstructed = wire.MethodByName(string(b)), string(b) == reconstructedMethod
 		}),
@@ -160,7 +163,7 @@ func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, e
 			if done++; ctx.Err() != nil {
 				return about, ctx.Err()
 			}
-			if left -= int64(len(row.ContentHeader) + len(row.Body) + len(row.Exchange) + len(row.RoutingKey) + 1); left < 0 {
+			if left -= int64(len(row.ContentHeader) + len(row.Body) + len(row.Exchange) + len(row.RoutingKey) + len(row.Source) + 1); left < 0 {
 				return about, errInflation
 			}
 			if err == nil {
@@ -189,7 +192,7 @@ func (f file) findColumns(path string) (found []wanted, err error) {
 		case c == nil && w.required:
 			return nil, fmt.Errorf("the column %s is missing: messages are rebuilt from received, exchange, routing_key, "+
 				"content_header and body", w.name)
-		case c != nil && w.name != colRedacted && w.name != colMethod: // older files may use these names otherwise
+		case c != nil && w.name != colRedacted && w.name != colMethod && w.name != colSource: // older files may use these names otherwise
 			return nil, fmt.Errorf("the column %s is of another type: its values must be %s", w.name, w.what)
 		}
 	}

@@ -35,7 +35,12 @@ func (q *Queue) Lines(verb string) []string {
 	if q.RestoredID != "" {
 		heading = fmt.Sprintf("Action %s: %s of queue %q in vhost %q.", q.RestoredID, q.RestoredVerb, q.Name, q.VHost)
 	}
-	return slices.Concat([]string{heading}, q.sendLines(verb), q.dropLines(), q.changeLines(Notable, Routine), q.exceptions())
+	return append([]string{heading}, q.Details(verb)...)
+}
+
+// Details are the Lines after the heading.
+func (q *Queue) Details(verb string) []string {
+	return slices.Concat(q.sendLines(verb), q.dropLines(), q.changeLines(Notable, Routine), q.exceptions())
 }
 
 // Summary has the lines that matter beside the count and the targets.
