@@ -23,6 +23,8 @@ type publishGate struct {
 	left   atomic.Int64
 	opened chan struct{}
 	drops  atomic.Bool
+	// holds is set once a frame waits. Before that, dropAndOpen has no connection to close.
+	holds atomic.Bool
 }
 
 // gateAfter routes the test's later commands through a gate that closes after so many messages.
@@ -117,6 +119,7 @@ func (g *publishGate) forward(to, from net.Conn, heldMethod []byte, onBody func(
 
 // wait reports whether the connection goes on. It sends heartbeats, because the real ones are behind the held frame.
 func (g *publishGate) wait(to net.Conn) bool {
+	g.holds.Store(true)
 	for {
 		select {
 		case <-g.opened:

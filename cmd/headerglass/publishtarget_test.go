@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // publishTo runs publish --to with --yes and the flags, which | separates, and checks its exit code and output.
@@ -230,6 +231,7 @@ func TestNodePublishToReportsACutConnection(t *testing.T) {
 		code, out, _ = runCLI(t, "", "publish", "--amqp", a.url, "--to", "q", "--yes", file)
 	}()
 	a.untilWaiting(t, "q", passing)
+	eventually.True(t, hangTimeout, "a frame waits at the gate", gate.holds.Load)
 	gate.dropAndOpen()
 	<-done
 
