@@ -293,7 +293,7 @@ func (c *controlTour) pressTwiceHere(kind foundKind) (further []foundKind, wasTh
 	return further, wasThere
 }
 
-// pageWhereabouts has a Document that tells one loaded page from the next.
+// pageWhereabouts has a Document that tells one loaded or updated page from the next.
 type pageWhereabouts struct {
 	Document   float64
 	URL, State string

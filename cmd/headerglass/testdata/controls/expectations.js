@@ -300,7 +300,7 @@ const filtering = [
   {
     name: "values", label: /^Values of |^Close the values$|^Count its values$|^Show the values$/, context: (link) => link.ariaExpanded === "true", inEachTour: true,
     does: "its values, or none if they were shown",
-    holds: (before, now, { context: wasOpen }) => (wasOpen ? $$(".facet").length < before.url.split("facet=").length - 1 : $("#facet > .values")),
+    holds: (before, now, { context: wasOpen }) => (wasOpen ? $$(".facet:not(#body-names)").length < before.url.split("facet=").length - 1 : $("#facet > .values")),
   },
   {
     name: "body fields", label: /^Fields of JSON bodies$|^Close the fields of JSON bodies$/, context: (link) => link.ariaExpanded === "true",

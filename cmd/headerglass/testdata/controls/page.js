@@ -34,6 +34,7 @@ function forget() {
 // Reading the clipboard would need a permission and the focus.
 let copied = "";
 navigator.clipboard.writeText = async (text) => void (copied = text);
+navigator.clipboard.write = async ([item]) => void (copied = await (await item.getType("text/plain")).text());
 
 // A toast may be gone before a busy machine looks at it.
 let toast = "";
@@ -163,7 +164,7 @@ function whereabouts() {
   const { url, message, feed, focusedRow, marked, settings, opened, scrolled } = look();
   const isTyping = document.activeElement?.matches("input, textarea, select, #hex");
   const state = JSON.stringify([url, message, feed, focusedRow, marked, settings, opened, scrolled, isTyping, { ...localStorage }]);
-  return { document: performance.timeOrigin, url: location.pathname + location.search, state };
+  return { document: performance.timeOrigin + walk.updates, url: location.pathname + location.search, state };
 }
 
 /**
