@@ -154,7 +154,7 @@ func (s *ValueSample) SearchPaths(e Evidence, stored Names, search func(*Filter)
 		switch lacksHeader := e.lacksHeader(p.source); {
 		case lacksHeader && stored.Damaged == 0:
 			p.lackingSearched += stored.Matched
-		case lacksHeader || hasSubstitute || e.Streamed || p.isAlwaysNamed(&e) || s.isSuspected(p, &e):
+		case lacksHeader || hasSubstitute || (e.Streamed && p.inFilter) || p.isAlwaysNamed(&e) || s.isSuspected(p, &e):
 			found, failing := search(p.compiled)
 			p.held = found
 			p.lackingSearched += failing
@@ -216,7 +216,11 @@ func (s *ValueSample) isSuspected(p *sampledPath, e *Evidence) bool {
 func (s *ValueSample) pathNotes(e *Evidence) (mistakes, absent []Note) {
 	for _, p := range s.paths {
 		subject := s.absence(p, e)
-		if !p.never() || subject == "" || (p.inFilter && e.Messages > 0 && e.lacksHeader(p.source)) {
+		if !p.never() || (p.inFilter && e.Messages > 0 && e.lacksHeader(p.source)) {
+			continue
+		}
+		if subject == "" {
+			mistakes = append(mistakes, s.offerInCutBodies(p, e)...)
 			continue
 		}
 
@@ -262,12 +266,20 @@ func (s *ValueSample) offerNote(p *sampledPath, absence, meant string, e *Eviden
 
 	if p.source.body != nil {
 		note.Text = "The body has a field " + meant + "."
-		if e.Messages > 0 {
+		if e.Messages > 0 && absence != "" {
 			note.Text = absence + ". " + note.Text
 		}
 	}
 	note.Readings = s.filter.movedTo(p.operand, meant)
 	return note
+}
+
+// offerInCutBodies offers a similar field where no body is whole, and so none is known to lack the path.
+func (s *ValueSample) offerInCutBodies(p *sampledPath, e *Evidence) []Note {
+	if meant := s.meant(p, e); meant != "" && p.inFilter && p.source.body != nil {
+		return []Note{s.offerNote(p, "", meant, e)}
+	}
+	return nil
 }
 
 // movedTo returns the filter with one operand in place of another, as [Filter.rewritten] does.
