@@ -68,3 +68,37 @@ func TestQueryServer_DownloadsWholeBodiesOnlyToPrintFromThem(t *testing.T) {
 		}
 	}
 }
+
+func TestQueryServer_ShowsAFailureThatALongBodyRecords(t *testing.T) {
+	t.Parallel()
+	const (
+		route     = `"RoutingKey":"k","Exchange":"shop","Queue":"orders"`
+		exception = `"Exception":"System.TimeoutException: no answer"`
+		failedAt  = `"DateTime":"2026-03-04T05:06:07Z"`
+	)
+	message := `"Message":"` + strings.Repeat("x", 100_000) + `"`
+
+	for _, members := range [][]string{{route, exception, message, failedAt}, {route, message, exception, failedAt}} {
+		body := "{" + strings.Join(members, ",") + "}"
+		dump := dumpWithBody(body, len(body))
+		explorer := replayPipe(t, strings.NewReader(dump), "-")
+		explorer.awaitReplayed(t)
+
+		_, out, said := runCLI(t, "", "query", "--server", explorer.site, "--format", "table")
+		if !strings.Contains(out, "no answer") || !strings.Contains(out, "2026-03-04") {
+			t.Errorf("got %.400q and %q, want the exception and its time", out, said)
+		}
+	}
+}
+
+func TestQueryServer_OffersAFieldOfCutBodies(t *testing.T) {
+	t.Parallel()
+	body := `{"message":{"id":1},"lines":"` + strings.Repeat("x", 100_000) + `"}`
+	explorer := replayPipe(t, strings.NewReader(dumpWithBody(body, len(body))), "-")
+	explorer.awaitReplayed(t)
+
+	_, _, said := runCLI(t, "", "query", "--server", explorer.site, "-q", "$body.id = 1")
+	if !strings.Contains(said, "$body.message.id = 1") || !strings.Contains(said, "body limit") || strings.Contains(said, "has $body.id") {
+		t.Errorf("got %q, want the offer and the limit, without a claim that the field is absent", said)
+	}
+}

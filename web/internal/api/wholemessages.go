@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
@@ -56,15 +57,16 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	req.View = req.View.At(nil) // a slow reader must not keep evicted messages in memory
+	copyMessage := copyOf
 	if r.URL.Query().Get("prefix") == "1" {
-		req.View = req.View.WithBodyPrefixes()
+		copyMessage = copyOfPrefix
 	}
 	return a.Responder.Stream(w, r, flushBytes, true, func(_ context.Context, out *respond.Streamed) error {
 		w.Header().Set("Content-Type", "application/jsonl")
 		w.Header().Set(pageHeader, strings.ReplaceAll(string(header), "\x7f", `\u007f`)) // JSON allows DEL, and HTTP does not
 		var buf []byte
 		for _, key := range keys {
-			m, size, err := copyOf(req.View, key, out)
+			m, size, err := copyMessage(req.View, key, out)
 			if err != nil {
 				return err
 			}
@@ -91,4 +93,24 @@ func copyOf(v sources.View, key sources.Key, room sources.Room) (m archive.Messa
 		return archive.Message{}, 0, err
 	}
 	return v.Copy(m), size, nil
+}
+
+// copyOfPrefix is copyOf without the rest of a long body, unless that records a part of the message's failure.
+func copyOfPrefix(v sources.View, key sources.Key, room sources.Room) (m archive.Message, size int64, err error) {
+	cut, size, err := copyOf(v.WithBodyPrefixes(), key, room)
+	if err != nil || uint64(len(cut.Body())) == cut.BodySize() {
+		return cut, size, err
+	}
+
+	room.Give(size) // waiting for room while holding some could block two requests for good
+	whole, size, err := copyOf(v, key, room)
+	if err != nil {
+		return copyOf(v.WithBodyPrefixes(), key, room)
+	}
+
+	inCut, inWhole := query.FailureOf(cut, v.DialectOf(cut)), query.FailureOf(whole, v.DialectOf(cut))
+	if inWhole == nil || (inCut != nil && *inCut == *inWhole) {
+		return cut, size, nil
+	}
+	return whole, size, nil
 }
