@@ -215,6 +215,17 @@ func TestNodePlanNamesFailuresAtAnotherSite(t *testing.T) {
 		s.expectOnly(map[string]int{"orders": 2})
 	})
 
+	t.Run("a shovel that pushes", func(t *testing.T) {
+		s := startSites(t, node)
+		s.shovel("push", s.far, "src-uri", "amqp:///"+s.far.vhost, "src-queue", "dlq", "dest-queue", "dlq")
+		s.failThere("shop", "order.placed")
+		s.untilWaiting(t, "dlq", 4)
+
+		var cluster struct{ Name string }
+		noError(t, node.API(http.MethodGet, "cluster-name", nil, &cluster))
+		s.act(exitOK, "redrive", "--queue|dlq|--all|--dry-run", fmt.Sprintf(`from "%s/%s"`, cluster.Name, s.far.vhost))
+	})
+
 	t.Run("the page and the API", func(t *testing.T) {
 		s := startSites(t, node)
 		s.byFederatedExchanges()

@@ -91,8 +91,14 @@ func federated(keep ...string) *Crossing {
 }
 
 func shovelled(keep ...string) *Crossing {
-	const withinOneSite = shovelHeader + "[0].src-uri = " + shovelHeader + "[0].dest-uri"
+	const (
+		source      = shovelHeader + "[0].src-uri"
+		destination = shovelHeader + "[0].dest-uri"
+		// The spellings of the default virtual host of the broker that runs the shovel.
+		isLocal = ` MATCHES '^amqp://(localhost)?(127\.0\.0\.1)?(:5672)?(/%2[fF])?$'`
+	)
 
+	withinOneSite := anyOf(source+" = "+destination, source+isLocal+" AND "+destination+isLocal)
 	return newCrossing("a shovel", shovelHeader, "src-uri", anyOf(anyOf(keep...), withinOneSite))
 }
 

@@ -131,3 +131,36 @@ func TestSiteHasNoCredentials(t *testing.T) {
 		}
 	}
 }
+
+func TestShovelWithinOneBrokerCrossesNothing(t *testing.T) {
+	t.Parallel()
+	for uris, want := range map[[2]string]bool{
+		{"amqp://", "amqp://localhost"}:          false,
+		{"amqp://127.0.0.1:5672", "amqp:///%2F"}: false,
+		{"amqp:///shop", "amqp:///shop"}:         false,
+		{"amqp://", "amqp://localhost:5673"}:     true,
+		{"amqp://", "amqp://localhost.example"}:  true,
+		{"amqp:///shop", "amqp://localhost"}:     true,
+	} {
+		link := hop(shovelHeader, "dest-queue", "dlq", "src-uri", uris[0], "dest-uri", uris[1])
+		if got := NewJudge(nil).Of(inDLQ(t, "", link, rejectedAfter("shop"))) != nil; got != want {
+			t.Errorf("%v: failed elsewhere is %t, want %t", uris, got, want)
+		}
+	}
+}
+
+func TestSiteOfAPushingShovelIsItsCluster(t *testing.T) {
+	t.Parallel()
+	for uri, want := range map[string]string{
+		"amqp://":          "rabbit@far",
+		"amqp://localhost": "rabbit@far",
+		"amqp:///shop":     "rabbit@far/shop",
+		"amqp://other":     "amqp://other",
+		"":                 "",
+	} {
+		m := inDLQ(t, "", hop(shovelHeader, "shovelled-by", "rabbit@far", "src-uri", uri))
+		if got := shovelled().Site(m); got != want {
+			t.Errorf("%q: got %q, want %q", uri, got, want)
+		}
+	}
+}

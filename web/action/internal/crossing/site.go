@@ -6,28 +6,42 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
-// Site returns the URI of the site that m has come from, without credentials. It returns "" if m has none, or if that
-// is redacted.
+// longest bounds the name of a site, which any publisher can write.
+const longest = 200
+
+// Site returns the URI of the site that m has come from, without credentials. A shovel that runs at that site calls it
+// localhost, or nothing, so its cluster's name is returned instead. Site returns "" if m has none, or if that is redacted.
 func (c *Crossing) Site(m archive.Message) string {
+	uri := withoutCredentials(c.textOfHop(m, c.siteKey))
+	_, address, _ := strings.Cut(uri, "://")
+	host, _, _ := strings.Cut(address, "/")
+
+	cluster := c.textOfHop(m, "shovelled-by")
+	if isLocal := uri != "" && (host == "" || host == "localhost"); isLocal && cluster != "" && len(cluster) <= longest {
+		return cluster + address[len(host):]
+	}
+	return uri
+}
+
+// textOfHop returns a field of the latest hop, or "" if it is redacted.
+func (c *Crossing) textOfHop(m archive.Message, key string) string {
 	header, _ := headersOf(m).Get(c.header)
 	hops, _ := header.Array()
 	latest, _ := hops.Index(0)
 	hop, _ := latest.Table()
-	value, _ := hop.Get(c.siteKey)
+	value, _ := hop.Get(key)
 
-	uri, isText := value.Text()
+	text, isText := value.Text()
 	if !isText || (m.Redacted() && m.ValueRemoved(&value)) {
 		return ""
 	}
-	return withoutCredentials(string(uri))
+	return string(text)
 }
 
 // withoutCredentials removes the user, and the query, which can hold the password of a TLS key. RabbitMQ removes the
 // user itself, but any publisher can write these headers. url.Parse would take a part of a password with an unescaped
 // slash for the host, so everything up to the last @ goes.
 func withoutCredentials(uri string) string {
-	const longest = 200
-
 	scheme, rest, _ := strings.Cut(uri, "://")
 	if scheme != "amqp" && scheme != "amqps" {
 		return ""
