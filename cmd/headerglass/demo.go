@@ -14,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
+	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
 
@@ -59,6 +60,7 @@ func (c *demoCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error 
 	fed := make(chan error, 1)
 	cfg := traffic.Config{Seed: c.Seed, Rate: c.Rate, Count: c.Messages, Today: !c.Single}
 	readings := c.estate(endpoint)
+	var opened func([]sources.Source)
 	if c.Single {
 		readings = []supervisor.Spec{c.queue(endpoint, demoQueue)}
 		endpoint.Declare(demoQueue)
@@ -76,9 +78,14 @@ func (c *demoCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error 
 			}
 		}
 		readings = append(readings, shipping)
+		if c.Messages > 0 { // the feed could end before a copy is bound
+			bound := make(chan struct{})
+			cfg.Start = bound
+			opened = func(all []sources.Source) { running.Go(func() { closeWhenCopying(feedCtx, all, bound) }) }
+		}
 		go func() { fed <- traffic.FeedEstate(feedCtx, endpoint, cfg) }()
 	}
-	x := exploration{specs: readings, single: "demo --single has one source", enabling: demoAdvice()}
+	x := exploration{specs: readings, single: "demo --single has one source", enabling: demoAdvice(), opened: opened}
 	if !c.Single {
 		x.firstMessages, x.trialWait = traffic.Orders, demoTrialWait
 		x.listed = c.reading(endpoint, broker.Config{ManagementURL: readings[0].Broker.ManagementURL}).Broker

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
+	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
 
@@ -64,4 +65,32 @@ func startDemoConsumer(ctx context.Context, running *sync.WaitGroup, endpoint *d
 	}
 
 	return nil
+}
+
+// closeWhenCopying closes bound once the sources that copy have their bindings. If one fails, the others are fed all the same.
+func closeWhenCopying(ctx context.Context, all []sources.Source, bound chan<- struct{}) {
+	const (
+		patience   = 10 * time.Second
+		checkEvery = 10 * time.Millisecond
+	)
+
+	defer close(bound)
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+
+	for _, s := range all {
+		for (s.Name == traffic.Shipping || s.Name == traffic.Audit) && !isCopying(s.Status()) {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(checkEvery):
+			}
+		}
+	}
+}
+
+func isCopying(s source.Status) bool {
+	copiesExchange := s.Following == nil && s.Mode == source.Copy
+	copiesQueue := s.Copying != nil && s.Copying.Bindings > 0
+	return s.State.Ready() && (copiesExchange || copiesQueue)
 }

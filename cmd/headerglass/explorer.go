@@ -22,6 +22,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
 
@@ -134,7 +135,7 @@ type exploration struct {
 	trialWait     time.Duration
 	firstMessages string
 	// opened, if set, is called when the sources are open.
-	opened func()
+	opened func([]sources.Source)
 	// typo, if set, holds back the printed URL.
 	typo *typoWaiter
 }
@@ -167,7 +168,7 @@ func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
 	page.Incomplete = sup.Incomplete
 	page.Searching = sup.Searching
 	if x.opened != nil {
-		x.opened()
+		x.opened(page.Sources)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/relay"
+	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
 
@@ -61,8 +62,10 @@ func (c *relayCmd) Run(ctx context.Context, std stdio) error {
 	}
 	defer listener.Close()
 	return c.explore(ctx, std, exploration{
-		specs:  []supervisor.Spec{{Relay: &cfg, Listener: listener, History: c.history()}},
-		opened: func() { fmt.Fprintf(std.out, "headerglass: %s relays to %s\n", listener.Addr(), address) },
+		specs: []supervisor.Spec{{Relay: &cfg, Listener: listener, History: c.history()}},
+		opened: func([]sources.Source) {
+			fmt.Fprintf(std.out, "headerglass: %s relays to %s\n", listener.Addr(), address)
+		},
 	})
 }
 

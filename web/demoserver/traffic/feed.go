@@ -14,6 +14,8 @@ type Config struct {
 	Count uint64  // 0: for ever; else idle after so many
 	// Today gives the messages of FeedEstate the current time, and starts with a backlog of dead letters.
 	Today bool
+	// Start, if set, holds back all but that backlog until it is closed.
+	Start <-chan struct{}
 }
 
 // Feed publishes a generator's messages to the queue until ctx is done, and then returns its error.
@@ -30,6 +32,14 @@ const beat = 10 * time.Millisecond
 
 // feed publishes one message after the other.
 func feed(ctx context.Context, cfg Config, publish func() error) error {
+	if cfg.Start != nil {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-cfg.Start:
+		}
+	}
+
 	sent := uint64(0)
 	send := func(n uint64) error {
 		for range n {
