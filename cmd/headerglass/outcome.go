@@ -60,6 +60,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		why = "dead letters may be missing, for the reason above"
 	case covered.Refused:
 		why = "a queue that is named above was not read"
+	case covered.Standby:
+		why = "the queue serves one consumer at a time (x-single-active-consumer); run this again when its consumer has left"
 	case covered.Why == sources.ShortExport:
 		why = "the export that was read lacks messages of its source"
 	case covered.Why == sources.ShortSample:

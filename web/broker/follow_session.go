@@ -223,7 +223,7 @@ func (l *followSession) check() {
 
 	q := l.facts.Queue
 	facts := reading.Facts{
-		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(),
+		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(), SingleActive: q.SingleActive,
 		Counted: l.facts.PeekCounts() || q.MayCount, MayDelay: q.FreeRequeue && q.DelayedRetry == unknown,
 		Uncountable: l.attempt.waiting == unknownDepth && (l.managed.Queue == nil || l.managed.Queue.Ready == nil),
 	}

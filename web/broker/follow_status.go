@@ -23,7 +23,7 @@ func (f *follower) status() source.Status {
 	s := f.c.status.snapshot()
 	s.Adaptive = f.adaptive()
 	askable := f.refusal != nil && f.c.cfg.Asks && !f.c.cfg.ExitOnError && s.Preflight.Confirmable()
-	asking := askable && !f.accepted && ((v.Unread > 0 && !v.JustArrived) || v.Sampling != nil || (v.Uncountable && !v.Shared))
+	asking := askable && !f.accepted && !v.Standby && ((v.Unread > 0 && !v.JustArrived) || v.Sampling != nil || (v.Uncountable && !v.Shared))
 
 	var private source.Status
 	if f.arrivals != nil {
@@ -44,7 +44,7 @@ func (f *follower) status() source.Status {
 	}
 	s.Sampling = v.Sampling
 	readable := s.State.Ready() && !v.Suspended && (f.refusal == nil || askable || f.style == reading.CopyOnly)
-	s.Scan = source.Scan{Asking: asking && readable, SampleOffered: readable && v.Shared && !v.SamplePending}
+	s.Scan = source.Scan{Asking: asking && readable, SampleOffered: readable && v.Shared && !v.SamplePending && !v.Standby}
 	if f.style != reading.CopyOnly {
 		f.describeQueue(&s, v)
 	}
@@ -116,7 +116,7 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 	offer := s.Following
 	offer.Reading = v.Reading || f.accepted
 	offer.Waiting = v.Waiting
-	offer.ReadOffered = f.refusal == nil && !v.Suspended
+	offer.ReadOffered = f.refusal == nil && !v.Suspended && !v.Standby
 	offer.ReadCost = "The messages are requeued at once. Workers then get them marked as redelivered, " +
 		"which some frameworks count as a failure, and possibly in another order."
 	if v.Cost != "" {
@@ -157,6 +157,9 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 	switch {
 	case f.refusal != nil && !askable && (wanted || f.refusal.Kind == KindLocked || f.style == reading.CopyOnly):
 		notes = append(notes, "The messages in the queue are not read: "+sentence(f.refusal.Msg))
+	case v.Standby && wanted:
+		s.AddNote(source.NoteUnread, "The ready messages cannot be read while a worker is subscribed, "+
+			"because the queue serves one consumer at a time (x-single-active-consumer).")
 	case f.refusal != nil:
 	case v.NoRepeat != "" && uncopied && wanted:
 		s.AddNote(source.NoteUnread, remedied("The queue is read again only on request, because "+v.NoRepeat, remedies.Hold)+".")

@@ -42,6 +42,8 @@ type Coverage struct {
 	ReadAt time.Time
 	// Shared is set if a queue has other consumers, which hold messages that could not be read.
 	Shared bool
+	// Standby is set if a queue that serves one consumer at a time has delivered none of its messages.
+	Standby bool
 	// ReadyOnly is set if nothing could tell whether another client holds messages of a queue.
 	ReadyOnly bool
 	// Refused is set if a command has left out one of its queues.
@@ -83,6 +85,7 @@ func (c *Coverage) Add(other Coverage) {
 	c.TotalKnown = c.TotalKnown && other.TotalKnown
 	c.ReadAt = earliest(c.ReadAt, other.ReadAt)
 	c.Shared = c.Shared || other.Shared
+	c.Standby = c.Standby || other.Standby
 	c.ReadyOnly = c.ReadyOnly || other.ReadyOnly
 	c.Refused = c.Refused || other.Refused
 	c.Unlisted = c.Unlisted || other.Unlisted
@@ -119,9 +122,12 @@ func (v View) CoverageOf(q Query) Coverage {
 // is the status at the end of the reading.
 func CoverageOfReading(s source.Status) Coverage { return sourceCoverage(&s, s.Stored, 0) }
 
+func isSingleActive(f source.Finding) bool { return f.Risk == source.RiskSingleActive && f.Known }
+
 func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	u := s.Unseen()
 	c := Coverage{Searched: searched, Total: searched + evicted + u.Queued, ReadAt: s.ReadAt, Shared: u.Shared, ReadyOnly: s.ReadyOnly()}
+	c.Standby = s.Stored == 0 && u.Queued+u.HeldElsewhere > 0 && slices.ContainsFunc(s.Preflight.Findings, isSingleActive)
 
 	// If more is stored than peek holds, it is unknown how much of that is among the unread messages.
 	overlaps := u.Depth > 0 && c.Total > u.Depth

@@ -83,6 +83,8 @@ type Facts struct {
 	NoRepeat string
 	// Uncountable is set if neither AMQP nor the management API tells the depth.
 	Uncountable bool
+	// SingleActive is set if the queue is known to serve one consumer at a time.
+	SingleActive bool
 	// TTL is the shortest lifetime of its messages so far, or NoTTL.
 	TTL time.Duration
 }

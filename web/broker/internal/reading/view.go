@@ -31,6 +31,8 @@ type View struct {
 	// NoRepeat is a clause on why the queue is not read unasked, and Cost one on what a read does to it.
 	NoRepeat, Cost                             string
 	AtWindow, Released, Suspended, Uncountable bool
+	// Standby is set while a read would get nothing, because the queue serves only another consumer.
+	Standby bool
 	// BacklogRead is set once no message from before the opening is left to read.
 	BacklogRead bool
 	// GapsClosed is the time before which gaps have hidden nothing, because a pass has found all that arrived in them.
@@ -55,7 +57,7 @@ func (m *Machine) View(now time.Time) View {
 		Shared: m.shared(), Worked: m.worked(), Worker: m.hasWorker(now), InUse: m.use.reason(),
 		Unverified: m.doubt(now), NoRepeat: m.noRepeat(),
 		AtWindow: m.atWindow(), Released: m.released && m.doing == Wait, Suspended: m.suspended, Uncountable: m.facts.Uncountable,
-		BacklogRead: m.backlogRead, GapsClosed: m.gapsClosed(),
+		BacklogRead: m.backlogRead, GapsClosed: m.gapsClosed(), Standby: m.facts.SingleActive && m.count.Consumers > 0,
 		Bypassed: m.warns(now), Traced: m.tracing.on, Statistics: m.audit.latest,
 		SamplePending: m.sampling.fresh && (m.sampling.requested || m.samplesUnasked(now)),
 	}
