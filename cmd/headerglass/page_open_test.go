@@ -61,7 +61,7 @@ func pageKeepsItselfCurrent(t *testing.T, holds bool) {
 	} else {
 		fail("no stock", 200)
 	}
-	user.reads("#summary", "212 failed messages, ")
+	user.reads("#summary", "212 failed messages.") // no days, since the first 8 have no time
 
 	user.click("no stock")
 	user.reads("#cause", "205 ")
