@@ -368,7 +368,7 @@ var (
 		Name: "explain", Meaning: "1: add how the query was answered", Values: []string{"1"},
 	}
 	prefixOnly = address.Parameter{
-		Name: "prefix", Meaning: "1: return the stored prefix of a truncated body", Values: []string{"1"},
+		Name: "prefix", Meaning: "1: return the stored prefix of a truncated body, unless its rest records a failure", Values: []string{"1"},
 	}
 	partOfName = address.Parameter{
 		Name: "contains", Meaning: "1: also names that contain the word, and properties without their $", Values: []string{"1"},

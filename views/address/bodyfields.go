@@ -12,8 +12,8 @@ const (
 	BodyFieldsClosed = "0"
 )
 
-// AmongBodyFields is the [ValueSearch.Facet] of the outermost fields of bodies. It is no operand, because facet=$body lists
-// whole bodies.
+// AmongBodyFields is the [ValueSearch.Facet] of the outermost fields of bodies. It cannot be $body, because facet=$body
+// already lists whole bodies.
 const AmongBodyFields = "$body.*"
 
 // IsBodyField reports whether an operand is a path into a JSON body.

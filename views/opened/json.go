@@ -35,7 +35,7 @@ type jsonLine struct {
 	isInnerCut bool
 }
 
-// jsonLines is no template, because that would put white space between the lines, which are selected and copied as they stand.
+// jsonLines is written in Go, because templ would put white space between the lines, and users select and copy that text.
 func jsonLines(in *Opened, lines []jsonLine, links *toolLinks) templ.Component {
 	var parts []templ.Component
 	for _, line := range lines {
