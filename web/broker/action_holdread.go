@@ -113,6 +113,7 @@ func (h *holder) read(ctx context.Context) error {
 	if b.counted {
 		var unackedElsewhere unackedCount
 		unackedElsewhere.await(ctx, s, b.others, func() uint64 { return uint64(h.into.held()) }) // #nosec G115 -- a count
+		b.ready = max(b.ready, unackedElsewhere.listedReady)
 	}
 	if h.nackKeepsOrder() && b.others == 0 {
 		h.set.RequeueInBlocks(unacked.BlockSize(h.into.held()))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // AMQP counts a queue's ready messages and its consumers. A classic queue does not count a client that takes
@@ -22,7 +23,7 @@ func (s *session) tellsUnacked() bool {
 // askUnackedEarly lets the request travel beside the passive declare that follows. The whole backlog must be held.
 func (s *session) askUnackedEarly(ctx context.Context) {
 	if s.tellsUnacked() && s.attempt.waiting != unknownDepth {
-		s.earlyUnacked = inBackground(func() *uint64 { return s.c.api().UnackedNow(ctx, s.queue) })
+		s.earlyUnacked = inBackground(func() management.Counts { return s.c.api().CountsNow(ctx, s.queue) })
 	}
 }
 
@@ -39,6 +40,9 @@ type unackedCount struct {
 
 	elsewhere uint64
 	known     bool
+	// listedReady is from the same answer as the latest count, or 0. A passive declare is a separate request, so messages
+	// that another client requeues between the two would be counted neither as ready nor as unacked.
+	listedReady int
 }
 
 // pending reports whether further counts are needed.
@@ -68,20 +72,21 @@ func (u *unackedCount) add(unacked *uint64, held uint64, now time.Time) {
 
 // count asks the API at most once, and publishes the result. held returns how many messages this session holds.
 func (u *unackedCount) count(ctx context.Context, s *session, others int, held func() uint64) {
-	early := s.earlyUnacked
+	ask := s.earlyUnacked
 	s.earlyUnacked = nil
+	if ask == nil {
+		ask = func() management.Counts { return s.c.api().CountsNow(ctx, s.queue) }
+	}
 
 	switch {
 	case others > 0: // the reading is known to be partial
 		*u = unackedCount{}
 	case s.facts.Queue.Type == "quorum": // it would have counted such a client among the others
 		*u = unackedCount{known: true}
-	case early != nil:
-		unacked := early()
-		u.add(unacked, held(), time.Now())
 	case s.tellsUnacked():
-		unacked := s.c.api().UnackedNow(ctx, s.queue)
-		u.add(unacked, held(), time.Now())
+		counts := ask()
+		u.add(counts.Unacked, held(), time.Now())
+		u.listedReady = counts.Ready
 	}
 	s.c.status.heldElsewhere(u.elsewhere, u.known)
 }

@@ -158,9 +158,6 @@ func (s *session) countInPass(ctx context.Context, waiting func(queueCounts)) (*
 	if done && !s.plan.Shared {
 		s.askUnackedEarly(asking)
 	}
-	if s.earlyUnacked != nil && s.unacked.pending() { // messages that return in between must show in the count
-		s.earlyUnacked()
-	}
 
 	counts, e := s.countWithin(ctx)
 	switch {
@@ -179,6 +176,7 @@ func (s *session) countInPass(ctx context.Context, waiting func(queueCounts)) (*
 				s.unacked.suspected = 0
 			}
 			s.countUnacked(ctx, counts.others)
+			counts.ready = max(counts.ready, s.unacked.listedReady)
 		}
 	}
 

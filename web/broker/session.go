@@ -78,7 +78,7 @@ type session struct {
 	sawAll bool
 	// These are answers that were asked for ahead of their use, or nil.
 	earlyCount   *earlyCount
-	earlyUnacked func() *uint64
+	earlyUnacked func() management.Counts
 
 	connClosed chan *amqp.Error
 	gone       chan *Error   // the observer has found that there is no queue any more

@@ -24,21 +24,32 @@ func (m *Client) UnackedLately(ctx context.Context, queue string) *uint64 {
 	return m.UnackedNow(ctx, queue)
 }
 
-// UnackedNow returns how many messages of a classic queue are unacked, or nil if the API does not tell. With
-// statistics disabled in the request, RabbitMQ asks the queue itself. The statistics would lag by seconds, and
-// still show messages that an earlier run has requeued.
+// UnackedNow returns how many messages of a classic queue are unacked, or nil if the API does not tell.
 func (m *Client) UnackedNow(ctx context.Context, queue string) *uint64 {
+	return m.CountsNow(ctx, queue).Unacked
+}
+
+// Counts are the messages of a classic queue at one instant, so a message that is being requeued is in one of them.
+type Counts struct {
+	Ready int `json:"messages_ready"`
+	// Unacked is nil if the API does not tell.
+	Unacked *uint64 `json:"messages_unacknowledged"`
+}
+
+// CountsNow disables statistics in its request, so RabbitMQ asks the queue itself. The statistics would lag by
+// seconds, and still show messages that an earlier run has requeued.
+func (m *Client) CountsNow(ctx context.Context, queue string) Counts {
 	if m == nil {
-		return nil
+		return Counts{}
 	}
 	type entry struct {
-		Name    string  `json:"name"`
-		Unacked *uint64 `json:"messages_unacknowledged"`
+		Name string `json:"name"`
+		Counts
 	}
 	var q entry
-	query := WithTotals(url.Values{"columns": {"name,messages_unacknowledged"}})
+	query := WithTotals(url.Values{"columns": {"name,messages_unacknowledged,messages_ready"}})
 	if m.Get(ctx, query, &q, "the queue", "queues", m.Dialer.VHost(), queue) != nil {
-		return nil
+		return Counts{}
 	}
 	if q.Unacked == nil { // older versions of RabbitMQ give totals only in the list, which costs them more
 		var page struct {
@@ -47,7 +58,7 @@ func (m *Client) UnackedNow(ctx context.Context, queue string) *uint64 {
 		}
 		maps.Copy(query, url.Values{"page": {"1"}, "name": {"^" + regexp.QuoteMeta(queue) + "$"}, "use_regex": {"true"}})
 		if m.Get(ctx, query, &page, "the queue", "queues", m.Dialer.VHost()) != nil {
-			return nil
+			return Counts{}
 		}
 		if at := slices.IndexFunc(page.Items, func(e entry) bool { return e.Name == queue }); at >= 0 {
 			q = page.Items[at]
@@ -56,7 +67,7 @@ func (m *Client) UnackedNow(ctx context.Context, queue string) *uint64 {
 			m.listedUnacked.store(queue, q.Unacked)
 		}
 	}
-	return q.Unacked
+	return q.Counts
 }
 
 // unackedCache has counts by queue, each for listedUnackedLifetime.
