@@ -205,12 +205,11 @@ func TestFirstViewIsLight(t *testing.T) {
 		html := viewtest.Render(t, fixturePage(f))
 		sum := compressed(t, html)
 		parts := fmt.Sprintf("page %d", sum)
-		seen := map[string]bool{}
 		for _, m := range regexp.MustCompile(`/static/([^"]+\.(?:js|css|svg))`).FindAllStringSubmatch(html, -1) {
-			sum += weigh(t, assets, m[1], seen)
+			sum += weigh(t, assets, m[1], map[string]bool{})
 		}
 		t.Logf("%s: %s, everything %d bytes compressed", f.name, parts, sum)
-		if sum > 88_000 {
+		if sum > 60_000 {
 			t.Errorf("%s: the first view weighs %d bytes", f.name, sum)
 		}
 	}
@@ -227,7 +226,7 @@ func weigh(t testing.TB, assets *static.Assets, name string, seen map[string]boo
 	}
 	seen[name] = true
 	sum := len(f.Gzip)
-	for _, m := range regexp.MustCompile(`(?:from|import) ?"\./([^"]+)"`).FindAllStringSubmatch(string(f.Body), -1) {
+	for _, m := range regexp.MustCompile(`from "\./([^"]+)"`).FindAllStringSubmatch(string(f.Body), -1) {
 		sum += weigh(t, assets, m[1], seen)
 	}
 	return sum
