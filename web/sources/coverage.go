@@ -127,7 +127,9 @@ func isSingleActive(f source.Finding) bool { return f.Risk == source.RiskSingleA
 func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	u := s.Unseen()
 	c := Coverage{Searched: searched, Total: searched + evicted + u.Queued, ReadAt: s.ReadAt, Shared: u.Shared, ReadyOnly: s.ReadyOnly()}
-	c.Standby = s.Stored == 0 && u.Queued+u.HeldElsewhere > 0 && slices.ContainsFunc(s.Preflight.Findings, isSingleActive)
+	// A quorum queue does not count the consumer that stands by, so its active one can pass for this reader.
+	withheld := u.Queued > 0 || (u.HeldElsewhere > 0 && s.Consumers > 0)
+	c.Standby = s.Stored == 0 && withheld && slices.ContainsFunc(s.Preflight.Findings, isSingleActive)
 
 	// If more is stored than peek holds, it is unknown how much of that is among the unread messages.
 	overlaps := u.Depth > 0 && c.Total > u.Depth

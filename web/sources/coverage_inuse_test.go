@@ -38,3 +38,21 @@ func TestCoverageOfAQueueInUse(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnotherConsumerMakesAReadStandBy(t *testing.T) {
+	t.Parallel()
+	singleActive := source.Preflight{Findings: []source.Finding{{Risk: source.RiskSingleActive, Known: true}}}
+	for name, c := range map[string]struct {
+		status source.Status
+		want   bool
+	}{
+		"behind a worker":     {source.Status{Unread: 19, Consumers: 1, Preflight: singleActive}, true},
+		"uncounted worker":    {source.Status{Unread: 19, Preflight: singleActive}, true},
+		"held with basic.get": {source.Status{HeldElsewhere: 20, Preflight: singleActive}, false},
+		"competing consumers": {source.Status{Unread: 19, Consumers: 1}, false},
+	} {
+		if got := sources.CoverageOfReading(c.status).Standby; got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
