@@ -53,7 +53,8 @@ func main() {
 func handle(name, fixed string) message.NoPublishHandlerFunc {
 	return func(m *message.Message) error {
 		if _, err := os.Stat(fixed); err == nil {
-			fmt.Println("report:", name, "succeeded")
+			// The context ends after the ack. A router that is closed before that nacks the message.
+			context.AfterFunc(m.Context(), func() { fmt.Println("report:", name, "succeeded") })
 			return nil
 		}
 
