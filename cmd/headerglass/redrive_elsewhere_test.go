@@ -215,6 +215,17 @@ func TestNodePlanNamesFailuresAtAnotherSite(t *testing.T) {
 		s.expectOnly(map[string]int{"orders": 2})
 	})
 
+	t.Run("a shovel that spells the site in two ways", func(t *testing.T) {
+		s := startSites(t, node)
+		s.shovel("park", s.actingOn, "src-uri", "amqp:///"+s.vhost, "src-queue", "dlq", "dest-queue", "q")
+		s.put("shop", "order.placed", 0, 2)
+		s.take("orders", 2, true)
+		s.untilWaiting(t, "q", 2)
+
+		s.expectNoWarning("--queue|q|--all")
+		s.expectOnly(map[string]int{"orders": 2})
+	})
+
 	t.Run("a shovel that pushes", func(t *testing.T) {
 		s := startSites(t, node)
 		s.shovel("push", s.far, "src-uri", "amqp:///"+s.far.vhost, "src-queue", "dlq", "dest-queue", "dlq")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -25,7 +26,8 @@ type foreignFailure struct {
 
 // siteCheck finds the dead letters of a redrive that have failed at another site.
 type siteCheck struct {
-	judge *crossing.Judge
+	dialect *fieldtable.Dialect
+	judges  map[crossing.Here]*crossing.Judge
 	// censor also redacts for a terminal, which the request's own does not.
 	censor *censor
 	// misjudging has the filters that redaction leads to another verdict on some message.
@@ -33,21 +35,35 @@ type siteCheck struct {
 }
 
 func newSiteCheck(r *Request) *siteCheck {
-	return &siteCheck{judge: crossing.NewJudge(r.Dialect), censor: newCensor(cmp.Or(r.listRules.redaction, r.Redact))}
+	return &siteCheck{
+		dialect: r.Dialect,
+		judges:  map[crossing.Here]*crossing.Judge{},
+		censor:  newCensor(cmp.Or(r.listRules.redaction, r.Redact)),
+	}
+}
+
+// judgeAt returns the judge for the queue of an action. One plan can have queues of several virtual hosts.
+func (c *siteCheck) judgeAt(at *Record) *crossing.Judge {
+	here := crossing.Here{Nodes: at.Broker, Cluster: at.Cluster, VHost: at.VHost}
+	if c.judges[here] == nil {
+		c.judges[here] = crossing.NewJudge(c.dialect, here)
+	}
+	return c.judges[here]
 }
 
 // check returns nil unless m has failed elsewhere.
-func (c *siteCheck) check(m archive.Message) *foreignFailure {
+func (c *siteCheck) check(m archive.Message, at *Record) *foreignFailure {
 	if !crossing.HasLinkHeader(m) {
 		return nil
 	}
 
+	judge := c.judgeAt(at)
 	shown := c.censor.shown(m)
 	if shown.Redacted() {
-		c.misjudging = appendNew(c.misjudging, c.judge.Misjudging(m, shown)...)
+		c.misjudging = appendNew(c.misjudging, judge.Misjudging(m, shown)...)
 	}
 
-	how := c.judge.Of(m)
+	how := judge.Of(m)
 	if how == nil {
 		return nil
 	}

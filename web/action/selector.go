@@ -117,7 +117,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	}
 	if s.q.Verb == Redrive {
 		it.second = s.forecast.of(ctx, &out)
-		it.foreign = s.q.sites.check(m)
+		it.foreign = s.q.sites.check(m, &s.q.record)
 	}
 	s.staying--
 	return s.batch.add(ctx, it, to)

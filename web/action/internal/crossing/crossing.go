@@ -43,8 +43,8 @@ type Judge struct {
 	scratch   query.Scratch
 }
 
-// NewJudge returns a Judge that reads headers in this dialect.
-func NewJudge(d *fieldtable.Dialect) *Judge {
+// NewJudge returns a Judge of the messages at here, which reads headers in this dialect.
+func NewJudge(d *fieldtable.Dialect, here Here) *Judge {
 	const (
 		upstream = federationHeader + "[0]."
 		shovel   = shovelHeader + "[0]."
@@ -56,14 +56,14 @@ func NewJudge(d *fieldtable.Dialect) *Judge {
 		federated(notByName(upstream + "exchange")),
 		federated(notByName(upstream+"queue"), "$exchange != ''"),
 
-		shovelled(notByName(shovel+"dest-queue"), "$exchange != ''"),
-		shovelled(notByExchange(shovel + "dest-exchange")),
-		shovelled(notByName(shovel + "dest-exchange")),
-		shovelled(notByKey(shovel+"dest-exchange-key"), "$exchange != "+shovel+"dest-exchange"),
+		here.shovelled(notByName(shovel+"dest-queue"), "$exchange != ''"),
+		here.shovelled(notByExchange(shovel + "dest-exchange")),
+		here.shovelled(notByName(shovel + "dest-exchange")),
+		here.shovelled(notByKey(shovel+"dest-exchange-key"), "$exchange != "+shovel+"dest-exchange"),
 
 		// A shovel without a destination publishes to the address that the message had at its source.
-		shovelled(notByExchange(shovel+"src-exchange"), shovel+"dest-exchange IS NOT NULL", shovel+"dest-queue IS NOT NULL"),
-		shovelled(notByName(shovel+"src-queue"), shovel+"dest-exchange IS NOT NULL", shovel+"dest-queue IS NOT NULL",
+		here.shovelled(notByExchange(shovel+"src-exchange"), shovel+"dest-exchange IS NOT NULL", shovel+"dest-queue IS NOT NULL"),
+		here.shovelled(notByName(shovel+"src-queue"), shovel+"dest-exchange IS NOT NULL", shovel+"dest-queue IS NOT NULL",
 			shovel+"dest-exchange-key IS NOT NULL"),
 	}}
 }
@@ -90,16 +90,8 @@ func federated(keep ...string) *Crossing {
 	return newCrossing("federation", federationHeader, "uri", anyOf(keep...))
 }
 
-func shovelled(keep ...string) *Crossing {
-	const (
-		source      = shovelHeader + "[0].src-uri"
-		destination = shovelHeader + "[0].dest-uri"
-		// The spellings of the default virtual host of the broker that runs the shovel.
-		isLocal = ` MATCHES '^amqp://(localhost)?(127\.0\.0\.1)?(:5672)?(/%2[fF])?$'`
-	)
-
-	withinOneSite := anyOf(source+" = "+destination, source+isLocal+" AND "+destination+isLocal)
-	return newCrossing("a shovel", shovelHeader, "src-uri", anyOf(anyOf(keep...), withinOneSite))
+func (h Here) shovelled(keep ...string) *Crossing {
+	return newCrossing("a shovel", shovelHeader, "src-uri", anyOf(anyOf(keep...), h.withinOneSite()))
 }
 
 func newCrossing(by, header, siteKey, keep string) *Crossing {

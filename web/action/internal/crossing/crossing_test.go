@@ -71,7 +71,7 @@ func inDLQ(t *testing.T, exchange string, headers ...fields) archive.Message {
 
 func TestOnlyWhatArrivedAsADeadLetterHasFailedElsewhere(t *testing.T) {
 	t.Parallel()
-	judge := NewJudge(nil)
+	judge := NewJudge(nil, Here{})
 	rejected := rejectedAfter("shop")
 	notAnArray := func(e *encode.Encoder) { e.Str(federationHeader, "dlx") }
 
@@ -143,7 +143,7 @@ func TestShovelWithinOneBrokerCrossesNothing(t *testing.T) {
 		{"amqp:///shop", "amqp://localhost"}:     true,
 	} {
 		link := hop(shovelHeader, "dest-queue", "dlq", "src-uri", uris[0], "dest-uri", uris[1])
-		if got := NewJudge(nil).Of(inDLQ(t, "", link, rejectedAfter("shop"))) != nil; got != want {
+		if got := NewJudge(nil, Here{}).Of(inDLQ(t, "", link, rejectedAfter("shop"))) != nil; got != want {
 			t.Errorf("%v: failed elsewhere is %t, want %t", uris, got, want)
 		}
 	}
@@ -159,7 +159,7 @@ func TestSiteOfAPushingShovelIsItsCluster(t *testing.T) {
 		"":                 "",
 	} {
 		m := inDLQ(t, "", hop(shovelHeader, "shovelled-by", "rabbit@far", "src-uri", uri))
-		if got := shovelled().Site(m); got != want {
+		if got := (Here{}).shovelled().Site(m); got != want {
 			t.Errorf("%q: got %q, want %q", uri, got, want)
 		}
 	}
