@@ -97,6 +97,9 @@ const otherConsumer = "another consumer (a worker, or a second headerglass)"
 
 func brokerAdvice(covered sources.Coverage) map[sources.Shortfall]string {
 	advice := "the rest is beyond --window or a limit named above"
+	if covered.Searched == 0 && covered.Total > 0 { // no window is that small, and only the management API shows the queue's arguments
+		advice = "the queue has delivered nothing; unless a limit is named above, it may serve one consumer at a time (x-single-active-consumer)"
+	}
 	if covered.Shared {
 		advice = otherConsumer + " may have held a part of the rest; run this again when it has left. " +
 			"Beside a consumer, a read stops at 1000 messages, or at the number that --window gives"

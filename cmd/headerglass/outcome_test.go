@@ -18,6 +18,7 @@ func TestIncompleteAdvisesWhatHelps(t *testing.T) {
 		{sources.Coverage{Why: sources.ShortWindow, Shared: true}, "another consumer", "beyond"},
 		{sources.Coverage{Why: sources.ShortWindow}, "beyond --window", "consumer"},
 		{sources.Coverage{Why: sources.ShortWindow, Shared: true}, "--window", "--follow"},
+		{sources.Coverage{Why: sources.ShortWindow, Total: 19}, "may serve one consumer at a time", "--window"},
 		{sources.Coverage{Why: sources.ShortHeld}, "another client holds the rest", "--follow"},
 	} {
 		var said strings.Builder

@@ -24,7 +24,7 @@ func TestNodeBacklogBehindASingleActiveConsumer(t *testing.T) {
 			code, _, said := runCLI(t, "", "query", q.url, "--queue", "orders", "--count", "--management", q.management,
 				"--accept", "redelivery-count")
 			outcome := said[strings.LastIndex(said, "headerglass:")+1:]
-			if code != exitIncomplete || !strings.Contains(outcome, reason) || strings.Contains(said, "--window") {
+			if code != exitIncomplete || !strings.Contains(outcome, reason) || strings.Contains(said, "window") {
 				t.Errorf("query: got %d and %q, want an incomplete result that names the reason", code, said)
 			}
 

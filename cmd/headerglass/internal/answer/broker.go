@@ -87,7 +87,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 func coverageAtEnd(s source.Status) sources.Coverage {
 	covered := sources.CoverageOfReading(s)
 	readAllReady := s.Pass.End == source.PassWhole || s.Pass.End == source.PassSilence || (s.Pass.End == source.PassWindow && s.Ready == 0)
-	if covered.Why == sources.ShortWindow && covered.Shared && (readAllReady || s.Pass.End == source.PassConsumer) {
+	if covered.Why == sources.ShortWindow && (covered.Shared || covered.Standby) && (readAllReady || s.Pass.End == source.PassConsumer) {
 		covered.Why = sources.ShortHeld
 	}
 	return covered
