@@ -50,8 +50,9 @@ func TestNodeEmptyAnswerNamesTheOtherVHost(t *testing.T) {
 	}
 
 	env := environment{"HEADERGLASS_JOURNAL=" + shop.journal}
+	saved := shop.numberedFile(1, "key")
 	command := func(line, address string) (code int, out, errs string) {
-		line = strings.NewReplacer("URL", address, "FILE", filepath.Join(t.TempDir(), "out.jsonl")).Replace(line)
+		line = strings.NewReplacer("URL", address, "FILE", filepath.Join(t.TempDir(), "out.jsonl"), "SAVED", saved).Replace(line)
 		return runCLIWith(t, env, "", strings.Fields(line)...)
 	}
 
@@ -69,6 +70,7 @@ func TestNodeEmptyAnswerNamesTheOtherVHost(t *testing.T) {
 		{"query URL asi*", exitFailed, exitFailed},
 		{"redrive URL aside --all --yes", exitFailed, exitFailed},
 		{"delete --amqp URL --queue aside --all --yes", exitFailed, exitFailed},
+		{"publish URL --to aside --yes SAVED", exitFailed, exitFailed},
 		{"URL aside --exit-on-error --listen 127.0.0.1:0", exitFailed, exitFailed},
 	} {
 		for address, want := range map[string]int{open: tc.whenOpen, admin: tc.whenOpen, closed: tc.whenShut, closedAdmin: tc.whenShut} {
@@ -89,6 +91,11 @@ func TestNodeEmptyAnswerNamesTheOtherVHost(t *testing.T) {
 		page := func() string { return html.UnescapeString(string(get(t, explorer.site+"/", http.StatusOK))) }
 		eventually.Contains(t, hangTimeout, "the page offers the URL", page, offer(address))
 		explorer.end(t)
+	}
+
+	withoutAPI := environment{"HEADERGLASS_MANAGEMENT=off"}
+	if _, _, errs := runCLIWith(t, withoutAPI, "", "publish", open, "--to", "aside", "--yes", saved); errs != "headerglass: queue \"aside\" does not exist in vhost \"/\"\n" {
+		t.Errorf("publish without the API: got %q, want the virtual host that lacks the queue, and no offer", errs)
 	}
 
 	const granted = "authenticated and granted access to vhost '"

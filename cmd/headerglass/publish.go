@@ -129,7 +129,7 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 		}
 		defer router.Close()
 		if target, err = c.queueTarget(ctx, router, publisher, parcels); err != nil {
-			return err
+			return c.withSuggestion(ctx, cfg, std.env, err)
 		}
 	}
 	for _, line := range c.plan(target, notes, std.env) {

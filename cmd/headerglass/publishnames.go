@@ -65,7 +65,7 @@ func recordedFor(queue string, all []parcel, exists func(queue string) bool) (ta
 	}
 
 	left := len(all) - names[name]
-	note := fmt.Sprintf("Only those recorded for %q are taken, which leaves %s.", name, plural.Of(left, "message"))
+	note := fmt.Sprintf("Only those recorded for %q are taken, which leaves out %s.", name, plural.Of(left, "message"))
 	return slices.DeleteFunc(all, func(p parcel) bool { return p.source != name }), append(names.lines(), note), nil
 }
 

@@ -46,6 +46,13 @@ func (c *publishCmd) exchangeTarget(publisher *broker.Publisher, all []parcel) *
 func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, publisher *broker.Publisher, all []parcel) (*publishTarget, error) {
 	const inFlight = 64 // as for an exchange
 
+	address, vhost := router.Location()
+	if exists, err := router.Exists(ctx, *c.To); err != nil {
+		return nil, err
+	} else if !exists {
+		return nil, &broker.Error{Kind: broker.KindNotFound, Msg: fmt.Sprintf("queue %q does not exist in vhost %q", *c.To, vhost)}
+	}
+
 	var unasked error
 	parcels, notes, err := recordedFor(*c.To, all, func(queue string) bool {
 		depth, err := router.Depth(ctx, queue)
@@ -66,7 +73,6 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 		return nil, err
 	}
 
-	address, vhost := router.Location()
 	return &publishTarget{
 		name:    fmt.Sprintf("queue %q in vhost %q at %s", *c.To, vhost, address),
 		parcels: parcels,
@@ -85,6 +91,14 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 			})
 		},
 	}, nil
+}
+
+// withSuggestion adds the virtual host or the queue that --to may have meant. publish has no flag --management, so
+// only the variable of the other commands keeps it from looking for the API.
+func (c *publishCmd) withSuggestion(ctx context.Context, cfg broker.Config, env environment, err error) error {
+	cfg.Queue = *c.To
+	cfg.SeekManagement = cmp.Or(env.get(envPrefix+"_MANAGEMENT"), managementAuto) == managementAuto
+	return broker.WithSuggestion(ctx, cfg, err)
 }
 
 func publishFate(o action.Outcome) broker.Fate {

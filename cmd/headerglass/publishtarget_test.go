@@ -96,7 +96,7 @@ func putBackBesideAPublisher(a *actingOn, kind, format string, limited bool) {
 		route = "the queue's name in BCC"
 	}
 	a.publishTo(exitOK, "billing", flags+"|--dry-run", route, "drop header CC (150 messages)", `150 messages recorded for "orders-eu"`,
-		`151 messages recorded for "billing"`, "leaves 150 messages")
+		`151 messages recorded for "billing"`, "leaves out 150 messages")
 	a.expectOnly(nil)
 	if a.node.API(http.MethodGet, "exchanges/"+a.vhost+"/headerglass.to.billing", nil, new(any)) == nil {
 		a.t.Error("the dry run has declared an exchange")
