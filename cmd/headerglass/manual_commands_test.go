@@ -52,7 +52,7 @@ type stage struct {
 // args splits a command line as a shell would, and points its URLs and absolute paths at the stage.
 func (s stage) args(line string) (args []string) {
 	for _, word := range regexp.MustCompile(`'[^']*'|\S+`).FindAllString(line, -1) {
-		if word == "|" || word == ">" || word == "#" {
+		if word == "|" || word == ">" || word == "#" || word == "&&" {
 			break
 		}
 		word = strings.Trim(word, "'")
