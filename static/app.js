@@ -190,6 +190,7 @@ const filter = $("#q[data-complete]");
 if (filter) {
   const combobox = { role: "combobox", ariaAutoComplete: "list", ariaExpanded: "false" };
   eachList(() => Object.assign(filter, combobox).setAttribute("aria-controls", "q-names"));
+  eachList(() => filter.removeAttribute("list")); // it serves without scripts; WebKit's popup would take the next Enter
   filter.addEventListener("focus", () => import("./complete.js").then((complete) => complete.begin()), { once: true });
 }
 if ($("#views[data-watches], #own")) import("./views.js");

@@ -85,7 +85,6 @@ function take(i) {
 
 export function begin() {
   eachList(() => {
-    input.removeAttribute("list"); // which serves where there is no script
     input.setAttribute("aria-expanded", String(!box.hidden));
     if (!box.hidden) point(at);
   });

@@ -101,6 +101,7 @@ func (j *engineJourney) explore(host, queue string, flags ...string) string {
 }
 
 func (j *engineJourney) travel() {
+	j.step("type a filter", j.typeFilter) // first, while the script of the completions is not cached
 	j.step("watch rows arrive", j.watchLiveRows)
 	j.step("tick values", j.tickValues)
 	j.step("go back", j.goBack)
@@ -177,6 +178,14 @@ func (j *engineJourney) picture(name string) {
 	png, err := j.Screenshot()
 	noError(j.t, err)
 	noError(j.t, os.WriteFile(filepath.Join(*pictures, filepath.Base(j.t.Name())+"-"+name+".png"), png, 0o600))
+}
+
+func (j *engineJourney) typeFilter() {
+	j.openList()
+	j.Await("a click opens no list of the browser's own", `$("#q").hasAttribute("list")`, false)
+	j.Click("#q", "")
+	j.Type("region = eu-west-1" + webdriver.Enter)
+	j.awaitList(j.countWith("region", "eu-west-1"))
 }
 
 func (j *engineJourney) watchLiveRows() {

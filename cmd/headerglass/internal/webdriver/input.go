@@ -9,6 +9,7 @@ import (
 
 // WebDriver's codes of keys that are no letters.
 const (
+	Enter      = "\ue007"
 	Shift      = "\ue008"
 	Control    = "\ue009"
 	Escape     = "\ue00c"
