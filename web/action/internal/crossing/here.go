@@ -35,14 +35,15 @@ func (h Here) withinOneSite() string {
 		destination = shovelHeader + "[0].dest-uri"
 		cluster     = shovelHeader + "[0].shovelled-by"
 	)
-	bothMatch := func(ports, path string) string {
-		isLocal := " MATCHES " + query.Text(`^amqp://(localhost|127\.0\.0\.1)?(:`+ports+`)?`+path+`$`)
+	bothMatch := func(ports []string, path string) string {
+		anyPort := "(:" + strings.Join(ports, ")?(:") + ")?"
+		isLocal := " MATCHES " + query.Text(`^amqp://(localhost)?(127\.0\.0\.1)?`+anyPort+path+`$`)
 		return source + isLocal + " AND " + destination + isLocal
 	}
 
-	byDefaults := bothMatch(defaultPort, rootPath)
+	byDefaults := bothMatch([]string{defaultPort}, rootPath)
 	ways := []string{source + " = " + destination, byDefaults}
-	if byOurs := bothMatch(strings.Join(h.ports(), "|:"), h.path()); h.Cluster != "" && byOurs != byDefaults {
+	if byOurs := bothMatch(h.ports(), h.path()); h.Cluster != "" && byOurs != byDefaults {
 		ways = append(ways, cluster+" = "+query.Text(h.Cluster)+" AND "+byOurs)
 	}
 	return anyOf(ways...)
