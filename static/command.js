@@ -1,7 +1,8 @@
 // @ts-check
 // The button that releases a queue also copies the command that is to read it next.
-import { copy } from "./copy.js";
+import { copiedByCommand, copy } from "./copy.js";
 
 document.getElementById("release")?.addEventListener("click", () => {
-  copy(document.getElementById("command")?.textContent ?? "", "Command");
+  const command = document.getElementById("command")?.textContent ?? "";
+  if (!copiedByCommand(command)) copy(command, "Command"); // the next page can come before an asynchronous copy
 });

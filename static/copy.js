@@ -33,10 +33,10 @@ function textOf(node) {
 }
 
 /**
- * Copies without navigator.clipboard, which only pages from this machine or over TLS have.
+ * Copies at once, and without navigator.clipboard, which only pages from this machine or over TLS have.
  * @param {string} text
  */
-function copiedByCommand(text) {
+export function copiedByCommand(text) {
   const focused = /** @type {HTMLElement | null} */ (document.activeElement);
   const box = Object.assign(document.createElement("textarea"), { className: "vh", value: " " }); // Safari wants a selection
   box.addEventListener("copy", (event) => {
