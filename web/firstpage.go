@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // parsePage parses a request for a page. A backlog arrives all at once, so its pages show when
@@ -79,15 +80,29 @@ func (s *Server) pageAfterOpening(ctx context.Context, name string, holdsDeadLet
 // awaitFirstMessages gives a source that has just started a moment to show what its first page is.
 func (s *Server) awaitFirstMessages(ctx context.Context, name string) {
 	const enough = 100
+	awaitBriefly(ctx, func() bool {
+		v, err := s.sources.View().Alone(name)
+		return err != nil || v.Kept() >= enough || !v.Status().Loading()
+	})
+}
+
+// awaitRelease gives the sources a moment to requeue. A page that does not update itself would offer the release again.
+func awaitRelease(ctx context.Context, set *sources.Set, name string) {
+	awaitBriefly(ctx, func() bool {
+		v := set.View()
+		if alone, err := v.Alone(name); err == nil {
+			v = alone
+		}
+		return v.Status().Held == 0
+	})
+}
+
+func awaitBriefly(ctx context.Context, done func() bool) {
 	ctx, cancel := context.WithTimeout(ctx, 1500*time.Millisecond)
 	defer cancel()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	for {
-		v, err := s.sources.View().Alone(name)
-		if err != nil || v.Kept() >= enough || !v.Status().Loading() {
-			return
-		}
+	for !done() {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():

@@ -157,6 +157,7 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	case section == shell.SectionQueues:
 		back = links.Queues()
 	case section == "actions":
+		awaitRelease(r.Context(), steered, name)
 		back = links.Actions()
 	case section == shell.SectionFailures && req.Cause == "":
 		back = links.Failures()

@@ -103,3 +103,29 @@ func TestCopyAnywayNeedsPickOrAnOperator(t *testing.T) {
 		})
 	}
 }
+
+func TestTheCommandsPageComesAfterTheRelease(t *testing.T) {
+	const requeueTakes = 3 // requests for the status
+	var isAsked atomic.Bool
+	var since atomic.Int64
+
+	f := newFixture(t, func(c *Config, _ *archiveConfig) {
+		c.Sources[0].Name = "orders"
+		c.Sources[0].Status = func() source.Status {
+			status := source.Status{Mode: source.Peek, State: source.Consuming}
+			if !isAsked.Load() || since.Add(1) <= requeueTakes {
+				status.Held = 1
+			}
+			return status
+		}
+		c.Sources[0].Peek = func(source.PeekAction) error {
+			isAsked.Store(true)
+			return nil
+		}
+	})
+
+	f.pick(nil, "do", "release", "source", "orders", "back", "actions", "token", f.token).want(http.StatusSeeOther)
+	if got := since.Load(); got <= requeueTakes {
+		t.Errorf("the redirect came after %d requests for the status, while the message was held", got)
+	}
+}
