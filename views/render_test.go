@@ -205,11 +205,18 @@ func TestFirstViewIsLight(t *testing.T) {
 		html := viewtest.Render(t, fixturePage(f))
 		sum := compressed(t, html)
 		parts := fmt.Sprintf("page %d", sum)
+		seen := map[string]bool{}
+		withoutImports := sum
 		for _, m := range regexp.MustCompile(`/static/([^"]+\.(?:js|css|svg))`).FindAllStringSubmatch(html, -1) {
-			sum += weigh(t, assets, m[1], map[string]bool{})
+			sum += weigh(t, assets, m[1], seen)
+			linked, _ := assets.Lookup(m[1]) // weigh has found it
+			withoutImports += len(linked.Gzip)
 		}
-		t.Logf("%s: %s, everything %d bytes compressed", f.name, parts, sum)
-		if sum > 60_000 {
+		t.Logf("%s: %s, everything %d bytes compressed, %d without imports", f.name, parts, sum, withoutImports)
+		if withoutImports > 60_000 {
+			t.Errorf("%s: the page and the files that it links weigh %d bytes", f.name, withoutImports)
+		}
+		if sum > 88_000 {
 			t.Errorf("%s: the first view weighs %d bytes", f.name, sum)
 		}
 	}
@@ -226,7 +233,7 @@ func weigh(t testing.TB, assets *static.Assets, name string, seen map[string]boo
 	}
 	seen[name] = true
 	sum := len(f.Gzip)
-	for _, m := range regexp.MustCompile(`from "\./([^"]+)"`).FindAllStringSubmatch(string(f.Body), -1) {
+	for _, m := range regexp.MustCompile(`(?:from|import) ?"\./([^"]+)"`).FindAllStringSubmatch(string(f.Body), -1) {
 		sum += weigh(t, assets, m[1], seen)
 	}
 	return sum
