@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -89,6 +90,10 @@ func (s *Socket) EndedAt(now time.Time) time.Time {
 
 func (s *Socket) Read(p []byte) (int, error) {
 	n, err := s.Conn.Read(p)
+	if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) {
+		n, err = s.readOverdue(p)
+	}
+
 	s.beginning(p[:n])
 	s.Note(err)
 	if n > 0 {
@@ -96,6 +101,21 @@ func (s *Socket) Read(p []byte) (int, error) {
 		s.heard = time.Now()
 		s.closing.scan(p[:n])
 		s.mu.Unlock()
+	}
+	return n, err
+}
+
+// overdueWait is enough to read what has arrived already.
+const overdueWait = 250 * time.Millisecond
+
+// readOverdue reads once more after the deadline. That also passes while this process is suspended or
+// starved, and a read then fails although the broker's frames are waiting.
+func (s *Socket) readOverdue(p []byte) (int, error) {
+	_ = s.SetReadDeadline(time.Now().Add(overdueWait))
+	n, err := s.Conn.Read(p)
+	if n > 0 {
+		// The library renews the deadline only after a whole frame.
+		_ = s.SetReadDeadline(time.Now().Add(s.dialer.heartbeat))
 	}
 	return n, err
 }
