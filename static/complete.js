@@ -15,40 +15,37 @@ const bytes = (text) => new TextEncoder().encode(text);
 function close() {
   asked++;
   clearTimeout(timer); // or the last key would open the list again
-  at = -1;
+  point(-1);
   box.hidden = true;
   input.setAttribute("aria-expanded", "false");
-  input.removeAttribute("aria-activedescendant");
 }
 
 function point(to) {
   at = to;
   [...box.children].forEach((option, i) => option.setAttribute("aria-selected", String(i === at)));
   const option = box.children[at];
-  if (!option) return;
+  if (!option) return input.removeAttribute("aria-activedescendant");
   input.setAttribute("aria-activedescendant", option.id);
   option.scrollIntoView({ block: "nearest" });
 }
 
-function draw() {
+function draw(offered) {
+  const chosen = items[at]?.insert; // an arrow key can come before the response to the last letter
+  items = offered;
   box.replaceChildren(...items.map((item, i) => {
     const option = document.createElement("li");
     option.id = `q-name-${i}`;
     option.role = "option";
     option.dataset.i = i;
-    const name = document.createElement("bdi");
-    name.className = "mono";
-    name.textContent = item.insert;
-    const fact = document.createElement("span");
-    fact.className = "m";
-    fact.textContent = item.meaning || `in ${num(item.count)}`;
+    const name = Object.assign(document.createElement("bdi"), { className: "mono", textContent: item.insert });
+    const meaning = item.meaning || `in ${num(item.count)}`;
+    const fact = Object.assign(document.createElement("span"), { className: "m", textContent: meaning });
     option.append(name, fact);
     return option;
   }));
   box.hidden = items.length === 0;
   input.setAttribute("aria-expanded", String(!box.hidden));
-  input.removeAttribute("aria-activedescendant");
-  at = -1;
+  point(items.findIndex((item) => item.insert === chosen));
 }
 
 async function ask() {
@@ -65,9 +62,8 @@ async function ask() {
     if (mine !== asked || document.activeElement !== input) return;
     // A word that is complete has nothing to offer.
     const word = new TextDecoder().decode(bytes(input.value.slice(0, cursor)).slice(found.start));
-    items = found.items.length === 1 && found.items[0].insert === word ? [] : found.items;
+    draw(found.items.length === 1 && found.items[0].insert === word ? [] : found.items);
     start = found.start;
-    draw();
   } catch {
     close();
   }
@@ -89,6 +85,7 @@ export function begin() {
     if (!box.hidden) point(at);
   });
   input.addEventListener("input", () => {
+    point(-1);
     clearTimeout(timer);
     timer = setTimeout(ask, 60);
   });

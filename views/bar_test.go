@@ -52,6 +52,46 @@ func TestCompletion(t *testing.T) {
 	b.wait(value + ` === "tenant "`)
 }
 
+// On a slow line, the response to the last letter comes after the arrow key.
+func TestCompletionKeepsTheChoiceUntilTheNextLetter(t *testing.T) {
+	const (
+		holdResponses = `{
+			const original = fetch;
+			window.held = [];
+			window.fetch = (url) => new Promise((resolve) => held.push(() => resolve(original(url))));
+		}`
+		respond   = `document.querySelector("#q-name-0").dataset.old = true, held.shift()()`
+		isRedrawn = `!!document.querySelector("#q-name-0:not([data-old])")`
+		chosen    = `document.querySelector("#q").getAttribute("aria-activedescendant") ?? ""`
+	)
+
+	b := newTab(t, 1440, 900)
+	server := fixtureServer(t, silent, nil)
+	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#rows a"))
+	b.wait(ready)
+	b.do(browsertest.Focus("#q"))
+	b.keys("t")
+	b.wait(isRedrawn)
+
+	b.do(chromedp.Evaluate[chromedp.Void](holdResponses))
+	b.keys("e")
+	b.wait(`held.length === 1`)
+	b.keys(kb.ArrowDown, kb.ArrowDown)
+	b.do(chromedp.Evaluate[chromedp.Void](respond))
+	b.wait(isRedrawn)
+	if got := b.text(chosen); got != "q-name-1" {
+		t.Errorf("after a late response: got the choice %q, want q-name-1", got)
+	}
+
+	b.keys("n")
+	b.wait(`held.length === 1`)
+	b.do(chromedp.Evaluate[chromedp.Void](respond))
+	b.wait(isRedrawn)
+	if got := b.text(chosen); got != "" {
+		t.Errorf("after another letter: got the choice %q, want none", got)
+	}
+}
+
 // The files of the matches are in a sheet that opens by keyboard and goes away as a menu does.
 func TestExportMenu(t *testing.T) {
 	b := newTab(t, 1440, 800)
