@@ -1,6 +1,6 @@
 // @ts-check
 // Lists the hits of a search among values while it is typed. Enter loads them as a page, as it does without scripts.
-import { $$, announce, on } from "./dom.js";
+import { $, $$, announce, on } from "./dom.js";
 import { findLine, idOf, nameLineOf, valuesOf } from "./lines.js";
 import { eachList, fetchForList } from "./listevents.js";
 
@@ -24,7 +24,9 @@ async function showHits(field) {
     const hits = valuesOf(findLine(idOf(name), counted));
     if (!hits) return;
 
+    const focused = valuesOf(name)?.querySelector("li:focus-within"); // Down can come before the hits
     valuesOf(name)?.replaceWith(hits);
+    if (focused) ($("a.has", findLine(idOf(focused), hits) ?? hits) ?? field).focus();
     announce(`${hits.querySelectorAll(":scope > [aria-label] > li").length} listed`);
   } catch {
     // A later search has taken over, or the server is gone. Enter would say which.

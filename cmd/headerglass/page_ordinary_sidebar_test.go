@@ -283,4 +283,31 @@ func TestEveryValueCanBeReached(t *testing.T) {
 		p.hasFilter("region = 'eu-west-1' AND tenant = '" + hit + "'")
 		browsertest.Axe(t, p.ctx, "a search among values")
 	})
+
+	t.Run("the focus outlasts late hits", func(t *testing.T) {
+		const field = `document.querySelector("[data-name=tenant] [name=contain]")`
+		const lines = `document.querySelectorAll("[data-name=tenant] [data-is]:has(.mono)")`
+		const focused = `document.activeElement.closest("[data-is]")?.querySelector(".check").ariaLabel`
+
+		p := visit(t, site)
+		defer p.leave()
+		p.resize(1280)
+		p.open("/?facet=tenant")
+		p.awaitTrue("the sidebar is ready", isSettled)
+
+		// A script does this within one task, so that the hits come afterwards.
+		typeAndFocus := func(text string, line int) string {
+			return eval[string](t, p.ctx, fmt.Sprintf(`%s.focus(), document.execCommand("insertText", false, %q),
+				window.old = %s[%d], old.querySelector("a.has").focus(), %s`, field, text, lines, line, focused))
+		}
+
+		typeAndFocus("stark", 0)
+		p.awaitTrue("a hit has the focus", `!old.isConnected && `+focused+`?.startsWith("stark")`)
+
+		second := typeAndFocus("-", 1)
+		p.awaitTrue("the second hit keeps the focus", fmt.Sprintf(`!old.isConnected && %s === %q`, focused, second))
+
+		typeAndFocus("nobody", 0)
+		p.awaitTrue("without hits, the field has the focus", `!old.isConnected && document.activeElement === `+field)
+	})
 }
