@@ -105,6 +105,7 @@ func (p *newcomer) openWithoutScripts(path string) {
 		noError(p.t, err)
 	}
 
+	do(p.t, p.ctx, "leave", navigate("about:blank")) // or the imports that the last page has in flight would fail
 	allowScripts(false)
 	p.open(path)
 	allowScripts(true) // for the test's own waits; the page's scripts have not run
