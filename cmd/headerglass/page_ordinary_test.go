@@ -312,6 +312,7 @@ func (p *newcomer) loadList() {
 // clickToLoad scrolls to the element of a script, clicks it by pointer, and waits for the next page.
 func (p *newcomer) clickToLoad(element string) {
 	p.t.Helper()
+	p.awaitTrue("the element is there", "!!"+element) // what takes long to count comes after the page
 	p.runScript(`document.body.dataset.old = true, ` + element + `.scrollIntoView({ block: "nearest" })`)
 	do(p.t, p.ctx, "click "+element, browsertest.ClickElement(element))
 	p.awaitTrue("the next page is there", isSettled)
