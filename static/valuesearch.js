@@ -24,9 +24,10 @@ async function showHits(field) {
     const hits = valuesOf(findLine(idOf(name), counted));
     if (!hits) return;
 
-    const focused = valuesOf(name)?.querySelector("li:focus-within"); // Down can come before the hits
+    const focused = valuesOf(name)?.querySelector("a:focus"); // Down can come before the hits
     valuesOf(name)?.replaceWith(hits);
-    if (focused) ($("a.has", findLine(idOf(focused), hits) ?? hits) ?? field).focus();
+    const line = focused && (findLine(idOf(focused.closest("li")), hits) ?? hits);
+    if (line) ($(`a.${focused.classList[0]}`, line) ?? field).focus();
     announce(`${hits.querySelectorAll(":scope > [aria-label] > li").length} listed`);
   } catch {
     // A later search has taken over, or the server is gone. Enter would say which.

@@ -296,18 +296,28 @@ func TestEveryValueCanBeReached(t *testing.T) {
 		p.awaitTrue("the sidebar is ready", isSettled)
 
 		// A script does this within one task, so that the hits come afterwards.
-		typeAndFocus := func(text string, line int) string {
+		typeAndFocus := func(text string, line int, control string) string {
 			return eval[string](t, p.ctx, fmt.Sprintf(`%s.focus(), document.execCommand("insertText", false, %q),
-				window.old = %s[%d], old.querySelector("a.has").focus(), %s`, field, text, lines, line, focused))
+				window.old = %s[%d], old.querySelector(%q).focus(), %s`, field, text, lines, line, control, focused))
 		}
 
-		typeAndFocus("stark", 0)
+		typeAndFocus("stark", 0, "a.has")
 		p.awaitTrue("a hit has the focus", `!old.isConnected && `+focused+`?.startsWith("stark")`)
 
-		second := typeAndFocus("-", 1)
+		second := typeAndFocus("-", 1, "a.has")
 		p.awaitTrue("the second hit keeps the focus", fmt.Sprintf(`!old.isConnected && %s === %q`, focused, second))
 
-		typeAndFocus("nobody", 0)
+		// On another link of the line, Enter would choose a value that the user wants to exclude.
+		for _, control := range []string{"a.not", "a.check"} {
+			p.runScript(field + `.value = "stark"`)
+			value := typeAndFocus("-", 1, control)
+			p.awaitTrue("the hits are there", `!old.isConnected`)
+			if !eval[bool](t, p.ctx, fmt.Sprintf(`document.activeElement.matches(%q) && %s === %q`, control, focused, value)) {
+				t.Errorf("got the focus on %q, want it on %s of %s", eval[string](t, p.ctx, `document.activeElement.outerHTML`), control, value)
+			}
+		}
+
+		typeAndFocus("nobody", 0, "a.has")
 		p.awaitTrue("without hits, the field has the focus", `!old.isConnected && document.activeElement === `+field)
 	})
 }
