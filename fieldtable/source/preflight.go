@@ -24,6 +24,10 @@ const (
 	RiskSharedQueue     Risk = "shared-queue"       // peek withholds messages from the queue's consumers
 	RiskAtLeastOnce     Risk = "at-least-once"      // a copy takes dead letters that would wait for a route
 	RiskInheritedOrigin Risk = "inherited-origin"   // a redrive trusts headers that may be another service's
+	RiskBCC             Risk = "bcc"                // a queue named like the routing key gets the messages too
+	RiskDuplicates      Risk = "duplicates"         // the target has these messages already
+	RiskFilter          Risk = "filter"             // the filter has a known mistake
+	RiskRedacted        Risk = "redacted"           // a file lacks the redacted values
 )
 
 // Risks returns all risks.
@@ -32,6 +36,7 @@ func Risks() []Risk {
 		RiskLoss, RiskRedeliveryCount, RiskUnknownLimit, RiskLowLimit, RiskAutoDelete, RiskDelayQueue, RiskSingleActive,
 		RiskUndeliverable, RiskAlternate, RiskExchangeType, RiskCopyDeadLetters, RiskMandatory, RiskNoMatch,
 		RiskBrokerMemory, RiskFederated, RiskDelayedRetry, RiskSharedQueue, RiskAtLeastOnce, RiskInheritedOrigin,
+		RiskBCC, RiskDuplicates, RiskFilter, RiskRedacted,
 	}
 }
 
