@@ -21,7 +21,7 @@ func bulkTests() []string {
 		// cmd/headerglass
 		"TestAHistoryThatLostMessagesGivesAnIncompleteAnswer", "TestCorrect_", "TestEnvironment_WarnsOfMisspeltVariables",
 		"TestHelpSpellsFlags", "TestManagementURLGetsTheCommand", "TestNodeExplanationsAreTheSame", "TestNodeQuery$",
-		"TestNodeReleasedActionSurfaceIsKept", "TestUsageErrors", "TestWholeWordsComeBefore", "TestWrongConfig", "TestWrongViews",
+		"TestNodeDocumented", "TestUsageErrors", "TestWholeWordsComeBefore", "TestWrongConfig", "TestWrongViews",
 		"TestEveryFrontEndGivesTheSameAnswer", "TestRelease_StoredFilesOpenWhole",
 		// fieldtable
 		"TestColumnsAnswerAsReadingDoes", "TestIndexAnswersAsReadingDoes", "TestTruncatedAtEveryOctet", "TestValidAgreesWithAll",

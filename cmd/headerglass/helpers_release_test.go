@@ -57,7 +57,7 @@ func forReleasesSince(t *testing.T, first string, test func(t *testing.T, releas
 	}
 }
 
-var releaseBinary = flag.String("release.binary", "", "start this binary, to record or check what a release does")
+var releaseBinary = flag.String("release.binary", "", "start this binary, to check what a release does")
 
 // startReleased starts the program that -release.binary names, or else this one.
 func startReleased(t *testing.T, env []string, args ...string) *child {

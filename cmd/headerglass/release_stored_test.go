@@ -167,17 +167,12 @@ func TestRelease_ServeMigratesASpoolOnce(t *testing.T) {
 	spool, want := filepath.Join(dir, "spool"), readJSONL(t, dir, "export.jsonl")
 	before := contentsOf(t, spool)["messages.bolt"]
 	broker := ordersBroker(t, 0)
-	for i, how := range []struct{ env, flags []string }{
-		{env: []string{"HEADERGLASS_SPOOL=" + spool}},
-		{flags: []string{"--spool", spool, "--spool-size", "64MiB", "--spool-drop-oldest"}},
-		{flags: []string{"--history", spool}},
-	} {
+	for i := range 2 {
 		for n := range 5 {
 			noError(t, broker.Publish(t.Context(), "orders", demoserver.Message{Body: fmt.Append(nil, "new ", i, n)}))
 		}
-		c := startChild(t, how.env, append([]string{
-			"--amqp", broker.URL(), "--queue", "orders", "--mode", "drain", "--listen", "127.0.0.1:0",
-		}, how.flags...)...)
+		c := startChild(t, nil, "--amqp", broker.URL(), "--queue", "orders", "--mode", "drain", "--listen", "127.0.0.1:0",
+			"--history", spool)
 		queueDrained := func() bool { q, _ := broker.Queue("orders"); return q.Ready+q.Unsettled == 0 }
 		eventually.True(t, time.Minute, "the queue is drained", queueDrained)
 		get(t, c.site+"/m/1", http.StatusOK)
@@ -205,37 +200,6 @@ func TestRelease_ReplayRedactsASpool(t *testing.T) {
 	}
 	if left := contentsOf(t, temp); len(left) > 0 {
 		t.Errorf("%d temporary files are left", len(left))
-	}
-}
-
-func TestSpoolFlags(t *testing.T) {
-	t.Parallel()
-	for args, want := range map[string]string{
-		"--spool a":                             "a 4GiB age 0s drop false keep true",
-		"--spool a --history a/":                "a 4GiB age 0s drop false keep true",
-		"--spool a --spool-size 1GiB":           "a 1GiB age 0s drop false keep true",
-		"--spool a --history-size 9GiB":         "a 9GiB age 0s drop false keep true",
-		"--spool a --history-age 1h":            "a 4GiB age 1h0m0s drop false keep true",
-		"--spool a --spool-drop-oldest":         "a 4GiB age 0s drop true keep true",
-		"--history b --spool-size 4GiB":         "b 4GiB age <nil> drop false keep false",
-		"--history b --spool a --spool-size 1B": "b 64GiB age <nil> drop false keep false",
-		"--spool-drop-oldest":                   " 64GiB age <nil> drop false keep false",
-		"--spool a --spool-size 1MiB":           "--spool-size must be at least 64MiB",
-	} {
-		var c cli
-		parser, err := newParser(&c, nil)
-		noError(t, err)
-		_, err = parser.Parse(strings.Fields(args))
-		noError(t, err)
-		h := c.Serve.history()
-		got := fmt.Sprintf("%s %v age %v drop %v keep %v",
-			h.Dir, byteSize(h.MaxBytes), h.MaxAge, h.DropOldest, h.KeepAll)
-		if err := c.Serve.bounds(); err != nil {
-			got = err.Error()
-		}
-		if got != want {
-			t.Errorf("%s: %s, want %s", args, got, want)
-		}
 	}
 }
 

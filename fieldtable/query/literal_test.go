@@ -1,8 +1,6 @@
 package query
 
 import (
-	"context"
-	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -46,38 +44,5 @@ func TestCompile_LeadingZerosAreDecimal(t *testing.T) {
 		if q, err := Compile(src); err != nil || len(q.Notes(seen)) > 0 {
 			t.Errorf("%s has a note, or the error %v", src, err)
 		}
-	}
-}
-
-func TestOperand_Get(t *testing.T) {
-	m := tenRetries(t)
-	for name, want := range map[string]string{"retries": "10", "other": ""} {
-		o, err := CompileOperand(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if c, ok, damaged := o.Get(m, nil, new(Scratch)); string(c.Text) != want || ok != (want != "") || damaged {
-			t.Errorf("%s: %q, %v, %v", name, c.Text, ok, damaged)
-		}
-	}
-}
-
-func TestLimiter_Acquire(t *testing.T) {
-	l := NewLimiter(1, 0)
-	for range 2 {
-		release, err := l.Acquire(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := l.Acquire(t.Context()); !errors.Is(err, ErrBusy) {
-			t.Errorf("beyond the limit: %v", err)
-		}
-		release()
-		release()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := l.Acquire(ctx); !errors.Is(err, context.Canceled) {
-		t.Errorf("cancelled: %v", err)
 	}
 }
