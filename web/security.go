@@ -14,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/internal/gate"
 )
 
@@ -127,6 +128,9 @@ func (s *Server) authenticate(next http.Handler) http.Handler {
 			return errNoActions
 		} else if !admitted {
 			return err
+		}
+		if s.cfg.Redacted != "" && api.Serves(asked.Path) {
+			w.Header().Set("Headerglass-Redact", url.QueryEscape(s.cfg.Redacted))
 		}
 		v := gate.Of(r.Context())
 		if r.Method != http.MethodHead && found.audit != "" {

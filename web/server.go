@@ -79,6 +79,8 @@ type Config struct {
 	// BasePath is the path that a proxy serves the explorer under, such as
 	// "/headerglass". Requests may carry it or not. "": the root.
 	BasePath string
+	// Redacted is the list of patterns that every source applies. The API names it, so that a client knows what is left to hide.
+	Redacted string
 	// Guard says who may see more than /healthz and /readyz. Nil: everyone.
 	Guard *access.Guard
 	// MaxQueries is how many listings and exports run at once. 0: DefaultQueries.

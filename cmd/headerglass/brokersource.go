@@ -133,6 +133,7 @@ func (f *brokerSource) read(
 	meter := readMeter{w: unscrubbed(std.err), terminal: isTerminal(std.err), quiet: follow, said: time.Now()}
 	defer meter.clear()
 	reading := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Needs: f.needs, Progress: meter.show}
+	reading.Redact = planRedaction(std)
 	found, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
 	queues := found.list
 	reading.Rules = found.rules

@@ -18,6 +18,7 @@ func (c *queryCmd) finishBesideLive(ctx context.Context, std stdio, a *answer.An
 	a.Live = &answer.LiveComparison{Config: c.config(ctx, std.err), Progress: func(copied, wanted uint64) {
 		meter.say(fmt.Sprintf("%d of %d copied, for at most %s", copied, wanted, source.BaselineTime))
 	}}
+	a.Live.Redact = planRedaction(std)
 	a.Live.Reread = func(visit func(context.Context, sources.View) error) error { return c.readAgain(ctx, std, visit) }
 
 	err := a.FinishBatches(ctx)

@@ -239,6 +239,7 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 		Proxies:        f.TrustedProxy,
 		ExportLimit:    f.ExportLimit,
 		NoExports:      f.NoExports,
+		Redacted:       f.Redact.value.String(),
 		Remedies: web.Remedies{
 			Host:   "allow it with --allow-host",
 			Memory: "raise --memory to keep more",

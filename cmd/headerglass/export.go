@@ -73,7 +73,7 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(c.useContract(std, q.Filter), c.vacant()); err != nil {
+	if err := cmp.Or(c.checkRedaction(std), c.useContract(std, q.Filter), c.vacant()); err != nil {
 		return err
 	}
 	outliveClosedPipe()
@@ -158,12 +158,12 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 			return err
 		}
 		n := 0
-		write := func(m archive.Message) error {
+		write := answer.Redacting(planRedaction(std), func(m archive.Message) error {
 			n++
 			cut.Add(f, m)
 			bar.add()
 			return file.Write(m)
-		}
+		})
 		if f.Most > 0 {
 			err = view.EachIn(ctx, q, over, nil, write)
 		} else { // nothing is evicted here, so each message need be copied only once

@@ -64,6 +64,7 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 	cfg.Unshared = true
 	cfg.BodyLimit = int(f.BodyLimit)
 	cfg.Contract = f.contract
+	cfg.Redact = planRedaction(std)
 	sup := supervisor.New(cfg)
 	end = func() {
 		sup.Close()

@@ -5,26 +5,10 @@ import (
 	"io"
 
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/sources"
 )
-
-// redactionOfEnv reads the explorer's variable. An action has no --redact, but whoever has set the variable does not
-// want those values on the screen.
-func redactionOfEnv(std stdio) (*archive.Redaction, error) {
-	return archive.ParseRedaction(std.env.get("HEADERGLASS_REDACT"))
-}
-
-// planRedaction hides every header if the variable is not valid.
-func planRedaction(std stdio) *archive.Redaction {
-	redaction, err := redactionOfEnv(std)
-	if err != nil {
-		redaction, _ = archive.ParseRedaction("*") // it cannot fail
-	}
-	return redaction
-}
 
 // printPlanRows shows the first messages of a plan on a terminal. Piped output is read by scripts and ends up in
 // logs, so it gets no message's content.

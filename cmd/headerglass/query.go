@@ -154,7 +154,7 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if c.urlForm && c.named() == 0 {
 		return c.askForQueue(ctx, std.err, true)
 	}
-	if err := c.check(kctx); err != nil {
+	if err := cmp.Or(c.check(kctx), checkRedactionOfEnv(std)); err != nil {
 		return err
 	}
 	question, parameters, err := c.question(std)
@@ -229,7 +229,7 @@ func (c *queryCmd) ask(
 			URL: u, Token: c.Token.value, Parameters: parameters, Follow: c.Follow, Flush: flush, Sourced: func() { p.Sourced = true },
 			BodyPrefixes: !p.NeedsWholeBodies(a),
 		}
-		return server.Ask(ctx, a)
+		return server.AskRedacted(ctx, a, planRedaction(std))
 	case c.named() > 0:
 		p.Sourced = c.several()
 		c.needs = a.Needs
@@ -252,6 +252,7 @@ func (c *queryCmd) ask(
 	}
 	defer end()
 	p.Sourced = set.Several()
+	a.Write = answer.Redacting(planRedaction(std), a.Write)
 	if err = a.Add(ctx, set.View()); errors.Is(err, answer.ErrEnough) {
 		err = nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // redactKey is the name of --redact, and its key in a config file.
@@ -74,4 +75,38 @@ func addConfiguredRedaction(ctx *kong.Context, value any) error {
 		}
 	}
 	return nil
+}
+
+// redactionOfEnv reads the explorer's variable. Other commands have no --redact, but whoever has set the variable does
+// not want those values on the screen, or in a file.
+func redactionOfEnv(std stdio) (*archive.Redaction, error) {
+	return archive.ParseRedaction(std.env.get("HEADERGLASS_REDACT"))
+}
+
+// planRedaction hides every header if the variable is not valid.
+func planRedaction(std stdio) *archive.Redaction {
+	redaction, err := redactionOfEnv(std)
+	if err != nil {
+		redaction, _ = archive.ParseRedaction("*") // it cannot fail
+	}
+	return redaction
+}
+
+func checkRedactionOfEnv(std stdio) error {
+	if _, err := redactionOfEnv(std); err != nil {
+		return usageError{"HEADERGLASS_REDACT is not valid: " + err.Error()}
+	}
+	return nil
+}
+
+// checkRedaction refuses to write a redacted file unasked, because somebody may take it for a backup and purge the queue.
+func (c *exportCmd) checkRedaction(std stdio) error {
+	if err := checkRedactionOfEnv(std); err != nil {
+		return err
+	}
+	if planRedaction(std) == nil || slices.Contains(c.Accept, source.RiskRedacted) {
+		return nil
+	}
+	return fmt.Errorf("HEADERGLASS_REDACT is set, so the file would lack those values and be no backup: "+
+		"add --accept %s, or unset the variable to export whole messages", source.RiskRedacted)
 }

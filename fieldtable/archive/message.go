@@ -183,6 +183,23 @@ func (m Message) Removed() []Span {
 	return slices.Collect(readSpans(m.rec[start : start+size]))
 }
 
+// Redactions returns all marks of redaction, as [Writer.BeginRedacted] takes them.
+func (m Message) Redactions() []Span {
+	spans := m.Removed()
+	if m.BodyRedacted() {
+		spans = append(spans, BodySpan())
+	}
+	return spans
+}
+
+// Delivery returns how the message arrived. Its slices are the message's.
+func (m Message) Delivery() wire.Delivery {
+	return wire.Delivery{
+		Method: m.Method(), DeliveryTag: m.DeliveryTag(), Redelivered: m.Redelivered(), ConsumerTag: m.ConsumerTag(),
+		Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
+	}
+}
+
 // RemovedWithin reports whether any of the octets from … to-1 of the content header payload are
 // among those Removed.
 func (m Message) RemovedWithin(from, to int) bool {

@@ -105,6 +105,20 @@ func (r *Redaction) String() string {
 	return r.text
 }
 
+// CoveredBy reports whether a list has every pattern of r, in any order and case.
+func (r *Redaction) CoveredBy(list string) bool {
+	other, _ := ParseRedaction(list) // one that is not valid covers nothing
+	if other == nil {
+		return false
+	}
+
+	lacksHeader := func(g glob) bool {
+		return !slices.ContainsFunc(other.headers, func(h glob) bool { return slices.Equal(g, h) })
+	}
+	lacksProperty := func(name string) bool { return !slices.Contains(other.properties, name) }
+	return (other.body || !r.body) && !slices.ContainsFunc(r.headers, lacksHeader) && !slices.ContainsFunc(r.properties, lacksProperty)
+}
+
 // removesBody reports whether bodies are removed. r may be nil.
 func (r *Redaction) removesBody() bool { return r != nil && r.body }
 

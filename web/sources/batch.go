@@ -82,6 +82,11 @@ func (b *Batch) Put(d wire.Delivery, received time.Time, body []byte, removed []
 	return b.Message(b.Commit())
 }
 
+// Copy adds a stored message, with the marks of what was redacted before.
+func (b *Batch) Copy(m archive.Message) (archive.Message, error) {
+	return b.Put(m.Delivery(), m.Received(), m.Body(), m.Redactions())
+}
+
 // Full reports whether the next delivery empties the batch.
 func (b *Batch) Full() bool { return b.bytes >= batchBytes || b.last+1-b.first >= BatchMessages }
 

@@ -60,6 +60,8 @@ type Answer struct {
 	hinter     *sources.Hinter // nil until a view is added
 	remoteHint string          // an explorer's
 	toldHints  []string        // the keys of those that NewHints has returned
+
+	hideRemoteHint bool // it could quote a redacted value
 }
 
 // ErrEnough ends reading once Rows messages are listed. The answer is complete.
@@ -116,6 +118,9 @@ func (a *Answer) Hints(covered sources.Coverage) []string {
 func (a *Answer) currentHints() sources.Hints {
 	if a.hinter != nil {
 		return a.hinter.Hints()
+	}
+	if a.hideRemoteHint && a.remoteHint != "" {
+		return parseHints("The explorer has a hint, which is not shown because it does not redact all of HEADERGLASS_REDACT.")
 	}
 	return parseHints(a.remoteHint)
 }

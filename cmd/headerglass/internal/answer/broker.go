@@ -21,7 +21,8 @@ import (
 // Reading reads a queue, a stream or an exchange of a broker, and keeps only one batch of messages.
 type Reading struct {
 	Config   broker.Config
-	Contract archive.Contract // may be nil
+	Contract archive.Contract   // may be nil
+	Redact   *archive.Redaction // may be nil
 	// Follow goes on with arrivals until the context ends.
 	Follow bool
 	// Visit gets each batch, with whole bodies. Its error ends the reading.
@@ -46,6 +47,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	defer stop()
 	b := &batcher{stop: stop}
 	b.batch.Origin = archive.Origin{Source: cmp.Or(r.source, sources.Name(cmp.Or(r.Config.Queue, r.Config.Exchange))), Queue: r.Config.Queue, Contract: r.Contract}
+	b.batch.Redact = r.Redact
 	// What has arrived is answered after an interrupt too.
 	b.visit = func(v sources.View) error { return r.Visit(context.WithoutCancel(ctx), v) }
 	cfg := r.Config

@@ -31,6 +31,7 @@ const (
 // LiveComparison explains failures beside a copy of the traffic of the queues in which they happened.
 type LiveComparison struct {
 	Config broker.Config
+	Redact *archive.Redaction // may be nil
 	// Progress is called several times a second, by one goroutine at a time.
 	Progress func(copied, wanted uint64)
 	// Reread reads the dead letters once more. Its error says why not all of them were read.
@@ -161,7 +162,9 @@ func (l *LiveComparison) copy(ctx context.Context, queues []string) []sources.Ba
 	for i, queue := range queues {
 		cfg := l.Config
 		cfg.Queue = queue
-		cfg.Archive = archive.New(archive.Config{MaxBytes: baselineBytes, BodyLimit: baselineBodyBytes, Origin: archive.Origin{Queue: queue}})
+		cfg.Archive = archive.New(archive.Config{
+			MaxBytes: baselineBytes, BodyLimit: baselineBodyBytes, Redact: l.Redact, Origin: archive.Origin{Queue: queue},
+		})
 		copying.Go(func() {
 			broker.CopyBaseline(ctx, cfg, func(state source.Baseline) {
 				mu.Lock()

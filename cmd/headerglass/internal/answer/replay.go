@@ -31,6 +31,7 @@ type replayedMessage struct {
 	Delivery wire.Delivery
 	Received int64
 	Body     []byte
+	Removed  []archive.Span
 	Origin   int // an index into origins
 }
 
@@ -51,10 +52,7 @@ func (r *replay) add(ctx context.Context, v sources.View) {
 	}
 	var next replayedMessage
 	r.err = v.EachStored(ctx, sources.Query{}, func(m archive.Message) error {
-		next = replayedMessage{wire.Delivery{
-			Method: m.Method(), DeliveryTag: m.DeliveryTag(), Redelivered: m.Redelivered(), ConsumerTag: m.ConsumerTag(),
-			Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
-		}, m.ReceivedUnixNano(), m.Body(), len(r.origins) - 1}
+		next = replayedMessage{m.Delivery(), m.ReceivedUnixNano(), m.Body(), m.Redactions(), len(r.origins) - 1}
 		return r.encoder.Encode(&next)
 	})
 	if r.spool.size > maxReplayBytes {
@@ -86,7 +84,7 @@ func (r *replay) batches(visit func(sources.View) error) error {
 			batch = sources.Batch{Origin: r.origins[m.Origin]}
 		}
 		if err == nil {
-			_, err = batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, nil)
+			_, err = batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, m.Removed)
 		}
 		if ended || (err == nil && batch.Full()) {
 			err = visitBatch(&batch, r.dialect, visit)
