@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
@@ -18,8 +19,6 @@ const (
 	// holdQuiet is how long deliveries that the queue has counted are waited for. They may have expired, or
 	// gone to another consumer.
 	holdQuiet = 2 * time.Second
-	// catchUpSteps is how often reading goes on for messages that have arrived since it began.
-	catchUpSteps = 3
 	// sharedEmptyCounts is how often a queue with other consumers is found empty before a step ends. They have
 	// taken the rest of the backlog then, and the step would fill up with their arrivals.
 	sharedEmptyCounts = 4
@@ -40,6 +39,28 @@ type backlog struct {
 	countedAt int
 	// window is how many messages may be held.
 	window int
+
+	// target is how many messages are read before extension is asked again. It may include arrivals.
+	target    int
+	extension reading.Extension
+}
+
+// readsOn is asked after each full step. redelivered is the flag of the latest message.
+func (b *backlog) readsOn(held int, redelivered bool) bool {
+	switch {
+	case held < max(b.depth, b.target):
+		return true
+	case !b.counted:
+		return b.others == 0
+	case !b.extension.Granted(b.ready, b.others, redelivered):
+		return false
+	}
+
+	b.target = held + b.ready
+	if redelivered { // they may be a reader's, so a plan that stops short of them is partial
+		b.depth = b.target
+	}
+	return true
 }
 
 // read receives the queue's messages in steps. Each asks for no more than the queue is known to have, so that
@@ -66,7 +87,7 @@ func (h *holder) read(ctx context.Context) error {
 			n = 0
 		}
 	}
-	for late := 0; n > 0; {
+	for n > 0 {
 		filled, last, err := h.step(ctx, &b, n)
 		if err != nil {
 			return cmp.Or(context.Cause(ctx), err)
@@ -80,14 +101,12 @@ func (h *holder) read(ctx context.Context) error {
 			b.depth = held + b.ready
 			small = h.sizeFor(ctx, b.depth)
 		}
-		if b.counted && held >= b.depth {
-			late++
-		}
-		if !filled || last || late > catchUpSteps || h.wanted() == 0 {
+		if !filled || last || h.wanted() == 0 || !b.readsOn(held, s.sink.lastRedelivered.Load()) {
 			break
 		}
-		if b.others > 0 && held >= b.depth {
-			break
+		if b.depth > h.stepper.depth {
+			h.stepper.depth = b.depth
+			small = false
 		}
 		affordable, halt := h.stepper.next(ctx, held, b.ready, h.layout.StepsLeft())
 		if affordable == 0 {

@@ -123,7 +123,7 @@ func (s *session) receive(ctx context.Context, machine *reading.Pass, waiting fu
 	for ctx.Err() == nil && !s.releasing {
 		next := machine.Step(s.c.now(), reading.Progress{
 			Messages: asCount(s.sink.stored.Load()), Bytes: s.sink.received.Load(),
-			Full: s.windowFull(), TTL: s.c.expiry.shortest(), Count: count,
+			Full: s.windowFull(), TTL: s.c.expiry.shortest(), Redelivered: s.sink.lastRedelivered.Load(), Count: count,
 		})
 		if s.c.cfg.Snapshot && machine.Target() > s.plan.Messages { // else it would seem complete before the rest has come
 			s.c.status.depthBeforePeek(machine.Target())

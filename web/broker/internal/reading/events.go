@@ -5,6 +5,7 @@
 //   - machine.go: what each event changes
 //   - schedule.go: when a queue is read
 //   - pass.go: when a pass ends
+//   - rise.go: how long a reading or a count follows a depth that rises
 //   - depth.go: which of the ready messages are stored
 //   - use.go: whether an application uses the queue
 //   - scheduled.go: whether short visits are those of a worker

@@ -11,8 +11,6 @@ const (
 	passCountEvery = 200 * time.Millisecond
 	// silence is how long counted messages may take to arrive once the queue has none ready.
 	silence = 2 * time.Second
-	// mostExtensions keeps a pass from following a publisher for ever.
-	mostExtensions = 3
 
 	// sampleHold leaves the rest of the promised 250 ms to a busy machine.
 	sampleHold = 150 * time.Millisecond
@@ -43,6 +41,8 @@ type Progress struct {
 	Bytes    uint64 // also of a message that is still arriving
 	Full     bool   // the window has no more room
 	TTL      time.Duration
+	// Redelivered is the flag of the latest message.
+	Redelivered bool
 	// Count is set if the queue has just been counted.
 	Count *PassCount
 }
@@ -70,10 +70,10 @@ type Next struct {
 // It counts N messages and waits for N. A count of 0 does not end it, because it overtakes the deliveries: they pass
 // through a channel that may be slow, and a quorum queue first reads them from disk.
 type Pass struct {
-	plan       Plan
-	target     int
-	extensions int
-	contested  bool // another client has held messages
+	plan      Plan
+	target    int
+	extension Extension
+	contested bool // another client has held messages
 
 	began, firstAt, progressAt, countedAt time.Time
 	progress                              Progress
@@ -149,9 +149,8 @@ func (p *Pass) counted(now time.Time, c PassCount) source.PassEnd {
 	case c.Others > 0 && !p.plan.Shared:
 		return source.PassConsumer
 	case !current:
-	case arrived >= p.target && c.Ready > 0 && c.Others == 0 && !p.plan.Brief && p.extensions < mostExtensions:
+	case arrived >= p.target && !p.plan.Brief && p.extension.Granted(c.Ready, c.Others, p.progress.Redelivered):
 		// The first count was stale, another reader has requeued, or these are arrivals.
-		p.extensions++
 		p.target = arrived + c.Ready
 		p.count.Before = -1
 	case !c.Contested:

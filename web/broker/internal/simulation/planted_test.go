@@ -16,7 +16,7 @@ func TestPlantedBugs(t *testing.T) {
 	suite := planted.Suite{Tests: "^TestSimulation", Caught: regexp.MustCompile(`FAIL: (\w+/\S+)(?s:.*?)BROKEN: (.{1,80})`)}
 	for _, bug := range []struct{ Name, File, Right, Wrong string }{
 		{"a count of 0 is the end", reading + "pass.go", "case arrived >= p.target:", "case arrived >= p.target, c.Ready == 0:\np.target = arrived"},
-		{"a low first count is trusted", reading + "pass.go", "p.extensions < mostExtensions", "false"},
+		{"a low first count is trusted", reading + "pass.go", "p.extension.Granted(c.Ready, c.Others, p.progress.Redelivered)", "false"},
 		{"a short pause is the end", reading + "pass.go", "&& quiet >= silence", "&& quiet >= passCountEvery"},
 		{"later deliveries hide a poller", "../../peek_pass.go", "s.unacked.suspected = 0", ""},
 		{"an arrival during a count is unread", reading + "machine.go", "return Command{Verb: CatchUp}", ""},
