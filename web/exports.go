@@ -76,6 +76,7 @@ func (s *Server) serveExport(f export.Format) handler {
 				Paths:      req.Columns,
 				Shown:      r.URL.Query()["shown"],
 				Sourced:    req.Together || req.Source != "",
+				Sources:    req.View.RecordedNames,
 				Last:       over.Last,
 				Count:      over.Count,
 				More:       over.More,

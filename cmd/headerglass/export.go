@@ -104,7 +104,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		}
 		a.Write = func(m archive.Message) error {
 			if written++; f.Most > 0 && written > f.Most {
-				return fmt.Errorf("a %s file holds at most %d messages: export to jsonl or parquet", f.Extension, f.Most)
+				return tooManyFor(f)
 			}
 			cut.Add(f, m)
 			return file.Write(m)
@@ -141,10 +141,14 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	if err != nil {
 		return err
 	}
+	if over.More {
+		return tooManyFor(f)
+	}
 	selected := export.Selection{
 		Filter: q.Filter, Dialect: cmp.Or(q.Dialect, view.Dialect()), Columns: q.Columns, Paths: q.Paths,
 		DialectOf: func(m archive.Message) *fieldtable.Dialect { return cmp.Or(q.Dialect, view.DialectOf(m)) },
-		Sourced:   set.Several(), Last: over.Last, Count: over.Count, More: over.More, Bulk: true,
+		Sourced:   set.Several(), Last: over.Last, Count: over.Count, Bulk: true,
+		Sources: view.RecordedNames,
 	}
 	hints := view.Hints(ctx, q, sources.Outcome{Matched: over.Count > 0})
 	selected.Incomplete = view.CoverageOf(q).Remark()
@@ -180,14 +184,14 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	}); err != nil {
 		return err
 	}
-	what := plural.Of(selected.Count, "message")
-	if selected.More {
-		what = "the newest " + what + " (the limit of this format)"
-	}
-	c.wrote(std, what)
+	c.wrote(std, plural.Of(selected.Count, "message"))
 	cut.Warn(std.err, c.fileBodyHint(cut.Largest))
 	printHints(std.err, hints.Lines(), selected.Count == 0)
 	return incomplete(ctx, std.err, covered, nil)
+}
+
+func tooManyFor(f export.Format) error {
+	return fmt.Errorf("a %s file holds at most %d messages: export to jsonl or parquet", f.Extension, f.Most)
 }
 
 // exportRange returns the newest most matches, or all for 0. Those are only counted, which an index does

@@ -129,3 +129,22 @@ func TestIncompleteExportIsIncomplete(t *testing.T) {
 		})
 	}
 }
+
+func TestExport_RefusesAZipThatWouldLoseMessages(t *testing.T) {
+	t.Parallel()
+	const most = 16_383
+
+	dir := t.TempDir()
+	file := writeFile(t, filepath.Join(dir, "many.jsonl"), strings.Repeat(exportedLine("a"), most)+exportedLine("b"))
+	for _, out := range []string{filepath.Join(dir, "all.zip"), "-"} {
+		if code, said := exporting(t, file, "--out", out, "--format", "zip"); code != exitFailed || !strings.HasPrefix(said, "headerglass: a zip file holds at most") {
+			t.Errorf("--out %s: got exit code %d, want %d and only the refusal: %.200s", out, code, exitFailed, said)
+		}
+	}
+	if left := contentsOf(t, dir); len(left) != 1 {
+		t.Errorf("got %d files, want only the input", len(left))
+	}
+	if code, said := exporting(t, file, "--out", filepath.Join(dir, "b.zip"), "-q", "$routing_key = b"); code != exitOK {
+		t.Errorf("one match: got exit code %d, want 0: %s", code, said)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
@@ -21,10 +22,22 @@ var errDeadLettersNeedManagement = usageError{"--dead-letters needs the manageme
 // foundQueues is the queues that a command reads.
 type foundQueues struct {
 	list       []source.Queue
+	considered []string                          // also those that are not read, such as empty dead-letter queues
 	rules      map[string]*broker.DeadLetterRule // by queue, with --dead-letters
 	backlogs   map[string]action.Backlog         // likewise
 	unread     []broker.UnreadCopies
 	incomplete bool // some may be missing, which has been said
+}
+
+// sourceNames returns the names that an export records for the queues, whether or not they are read.
+func (f *foundQueues) sourceNames() []string {
+	queues := slices.Clone(f.list)
+	for _, name := range f.considered {
+		if !slices.ContainsFunc(queues, func(q source.Queue) bool { return q.Name == name }) {
+			queues = append(queues, source.Queue{Name: name})
+		}
+	}
+	return answer.SourceNames(queues)
 }
 
 // newTwins returns the check of the copies among the queues.
@@ -52,6 +65,10 @@ func findQueues(ctx context.Context, stderr io.Writer, cfg broker.Config, names 
 			if found, err = matchQueues(ctx, stderr, cfg, name); err != nil {
 				return queues, err
 			}
+			for _, q := range found {
+				queues.considered = append(queues.considered, q.Name)
+			}
+			found = withoutDelayQueues(stderr, cfg, found)
 		}
 		for _, q := range found {
 			if !slices.ContainsFunc(queues.list, func(other source.Queue) bool { return other.Name == q.Name }) {
@@ -74,6 +91,7 @@ func findDeadLetterQueues(ctx context.Context, stderr io.Writer, cfg broker.Conf
 	found, err := lister.FindDeadLetters(ctx, false)
 	notes := found.Notes
 	queues.unread = found.Unread
+	queues.considered = found.All
 	queues.rules = map[string]*broker.DeadLetterRule{}
 	queues.backlogs = map[string]action.Backlog{}
 	for _, q := range found.Queues {
@@ -142,13 +160,17 @@ func matchQueues(ctx context.Context, stderr io.Writer, cfg broker.Config, patte
 	case list.Matching > len(list.List):
 		return nil, usageError{fmt.Sprintf("the pattern %q matches more than %d queues: use several narrower ones", pattern, broker.MostQueues)}
 	}
-	return slices.DeleteFunc(list.List, func(q source.Queue) bool {
+	return list.List, nil
+}
+
+func withoutDelayQueues(stderr io.Writer, cfg broker.Config, matched []source.Queue) []source.Queue {
+	return slices.DeleteFunc(matched, func(q source.Queue) bool {
 		skipped := q.Delays && !slices.Contains(cfg.Accept, source.RiskDelayQueue)
 		if skipped {
 			printLines(stderr, []string{fmt.Sprintf("headerglass: Queue %q is a delay queue, so it is skipped; name it, or add --accept delay-queue.", q.Name)})
 		}
 		return skipped
-	}), nil
+	})
 }
 
 // distinctNames removes empty and repeated names, and keeps the order.

@@ -167,12 +167,12 @@ func TestHelpLeavesOutPictures(t *testing.T) {
 	}
 }
 
-func TestHelpOfPublishExceptsOnlyTo(t *testing.T) {
+func TestHelpOfPublishExceptsOnlyToAndSkip(t *testing.T) {
 	t.Parallel()
 
 	_, out, _ := runCLI(t, "", "publish", "--help")
-	if !strings.HasSuffix(out, "HEADERGLASS_QUEUE is --queue.\nThese are never read from it: --to.\n") {
-		t.Errorf("got %s, want only --to as an exception after the rule about variables", out)
+	if !strings.HasSuffix(out, "HEADERGLASS_QUEUE is --queue.\nThese are never read from it: --to, --skip.\n") {
+		t.Errorf("got %s, want only --to and --skip as exceptions after the rule about variables", out)
 	}
 }
 

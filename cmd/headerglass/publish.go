@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/capture"
@@ -33,16 +35,20 @@ type publishCmd struct {
 	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay. A hyphen (-) means standard input. To publish one message of an unpacked zip export, name its content-header.bin and then its body.bin."`
 
 	connectionFlags `group:"Broker:"`
-	To              *string  `placeholder:"QUEUE" help:"Put the messages into this queue only, with their routing keys. From an export of several queues, only those recorded for this one are taken." env:"-"`
-	Exchange        *string  `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
-	RoutingKey      *string  `placeholder:"KEY"  help:"Routing key for all messages, instead of each message's own."`
-	Rate            float64  `placeholder:"N"    help:"Maximum messages per second; 0 for no limit." default:"0"`
-	Count           int      `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
-	Memory          byteSize `placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})." default:"1GiB"`
-	Direction       string   `placeholder:"WHICH" help:"Which messages to take from a relay export or a packet capture, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
-	Accept          []string `placeholder:"RISK" help:"Give --accept redacted to publish messages from which --redact has removed values. Those values are sent as zeros and asterisks." env:"-"`
-	DryRun          bool     `                   help:"Print the plan, and change nothing."`
-	Yes             bool     `                   help:"Do not ask for confirmation. Required without a terminal."`
+	Management      secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, or @FILE, auto (the default) or off. With --to, it shows a length limit that a policy sets."`
+	To              *string       `placeholder:"QUEUE" help:"Put the messages into this queue only, with their routing keys. From an export of several queues, only those recorded for this one are taken." env:"-"`
+	Exchange        *string       `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
+	RoutingKey      *string       `placeholder:"KEY"  help:"Routing key for all messages, instead of each message's own."`
+	Rate            float64       `placeholder:"N"    help:"Maximum messages per second; 0 for no limit." default:"0"`
+	Count           int           `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
+	Skip            int           `placeholder:"N"    help:"Leave out the first N messages, to continue a run that ended early. --count counts from there." default:"0" env:"-"`
+	Memory          byteSize      `placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})." default:"1GiB"`
+	Direction       string        `placeholder:"WHICH" help:"Which messages to take from a relay export or a packet capture, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
+	Accept          []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the plan names: duplicates, bcc or redacted. Values that --redact has removed are sent as zeros and asterisks. Repeatable." env:"-"`
+	DryRun          bool          `                   help:"Print the plan, and change nothing."`
+	Yes             bool          `                   help:"Do not ask for confirmation. Required without a terminal."`
+
+	emptySources []string // that the files record without messages
 }
 
 // AfterApply refuses what cannot be meant.
@@ -59,28 +65,34 @@ func (c *publishCmd) AfterApply(kctx *kong.Context) error {
 		return usageError{
 			"publish requires --to QUEUE, --exchange NAME, or --exchange '' for the default exchange, which routes by queue name",
 		}
-	case c.Rate < 0 || c.Count < 0:
-		return usageError{"--rate and --count must not be negative"}
+	case c.Rate < 0 || c.Count < 0 || c.Skip < 0:
+		return usageError{"--rate, --count and --skip must not be negative"}
 	case len(*c.Exchange) > 255 || c.RoutingKey != nil && len(*c.RoutingKey) > 255:
 		return usageError{"an exchange name or routing key is limited to 255 bytes"}
 	}
 	for _, risk := range c.Accept {
-		if risk != acceptRedacted {
-			return usageError{fmt.Sprintf("--accept %q is not a risk of publish; valid: %s", risk, acceptRedacted)}
+		if !slices.Contains(publishRisks(), risk) {
+			return usageError{fmt.Sprintf("--accept %q is not a risk of publish; valid: %s, %s, %s",
+				risk, source.RiskRedacted, source.RiskDuplicates, source.RiskBCC)}
 		}
 	}
 	return nil
 }
 
-// acceptRedacted is the one risk that publish can be told to accept.
-const acceptRedacted = "redacted"
-
-// acceptsRedacted reads the environment itself: serve shares the variable, so other risks in it are
-// not an error.
-func (c *publishCmd) acceptsRedacted(env environment) bool {
-	inEnv := strings.Fields(strings.ReplaceAll(env.get(envPrefix+"_ACCEPT"), ",", " "))
-	return slices.Contains(c.Accept, acceptRedacted) || slices.Contains(inEnv, acceptRedacted)
+func publishRisks() []source.Risk {
+	return []source.Risk{source.RiskRedacted, source.RiskDuplicates, source.RiskBCC}
 }
+
+// acceptFromEnvironment reads the variable itself: serve shares it, so other risks in it are not an error.
+func (c *publishCmd) acceptFromEnvironment(env environment) {
+	for name := range strings.FieldsSeq(strings.ReplaceAll(env.get(envPrefix+"_ACCEPT"), ",", " ")) {
+		if risk := source.Risk(name); slices.Contains(publishRisks(), risk) {
+			c.Accept = append(c.Accept, risk)
+		}
+	}
+}
+
+func (c *publishCmd) accepts(risk source.Risk) bool { return slices.Contains(c.Accept, risk) }
 
 // parcel is a message to publish, and where it came from.
 type parcel struct {
@@ -101,7 +113,8 @@ func (p parcel) String() string {
 func (p parcel) place() string { return fmt.Sprintf("message %d of %s", p.number, p.file) }
 
 // Run publishes the messages of the files, after it has said what and where.
-func (c *publishCmd) Run(ctx context.Context, std stdio) error {
+func (c *publishCmd) Run(ctx context.Context, std stdio, line commandLine) error {
+	c.acceptFromEnvironment(std.env)
 	parcels, notes, err := c.read(ctx, std)
 	if err != nil {
 		return err
@@ -123,32 +136,49 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 		if isBrokerTarget(ctx, cfg, *c.To) {
 			return usageError{"--to takes a queue, and not a broker's address: give that with --amqp"}
 		}
+		access := accessToBroker{connectionFlags: c.connectionFlags, Management: c.Management, Accept: c.Accept}
+		access.Management.value = cmp.Or(access.Management.value, managementAuto)
+		if cfg, err = access.firstConfig(ctx, std.err); err != nil {
+			return err
+		}
 		router, err := broker.NewRouter(cfg)
 		if err != nil {
 			return usageError{err.Error()}
 		}
 		defer router.Close()
 		if target, err = c.queueTarget(ctx, router, publisher, parcels); err != nil {
-			return c.withSuggestion(ctx, cfg, std.env, err)
+			cfg.Queue = *c.To
+			return broker.WithSuggestion(ctx, cfg, err)
 		}
 	}
-	for _, line := range c.plan(target, notes, std.env) {
+	if len(target.parcels) == 0 {
+		printLines(std.out, slices.Concat(target.notes, notes, []string{"Nothing was published: no message is left for " + target.name + "."}))
+		return nil
+	}
+	for _, line := range c.plan(target, notes) {
 		fmt.Fprintln(std.out, line)
 	}
 	if c.DryRun {
 		fmt.Fprintln(std.out, "Nothing was published: this was a dry run.")
 		return nil
 	}
-	if !c.acceptsRedacted(std.env) && slices.ContainsFunc(target.parcels, func(p parcel) bool { return p.redacted }) {
+	if !c.accepts(source.RiskRedacted) && slices.ContainsFunc(target.parcels, func(p parcel) bool { return p.redacted }) {
 		return usageError{"nothing was published: the messages have redacted values, which consumers would take " +
-			"for real ones; use an export made without --redact, or add --accept " + acceptRedacted}
+			"for real ones; use an export made without --redact, or add --accept redacted"}
+	}
+	if target.mayDouble() && !c.accepts(source.RiskDuplicates) {
+		return usageError{fmt.Sprintf("nothing was published: the messages were saved from queue %q, which may still have them; "+
+			"to send them all the same, add --accept duplicates", *c.To)}
 	}
 	if !c.Yes {
 		if err := c.confirm(std); err != nil {
 			return err
 		}
 	}
-	return publishAll(ctx, std, target)
+
+	left, err := publishAll(ctx, std, target)
+	printLines(std.out, c.offerRest(line, target, left, std.env))
+	return err
 }
 
 // read reads every file, in their order. The notes are lines for the plan.
@@ -249,11 +279,11 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.S
 	cfg.Unshared, cfg.BodyLimit = true, capture.MaxBody
 	sup := supervisor.New(cfg)
 	defer sup.Close()
-	source, err := sup.Start(spec)
+	started, err := sup.Start(spec)
 	if err != nil {
 		return nil, nil, err
 	}
-	loaded, err := sup.Load(ctx, source)
+	loaded, err := sup.Load(ctx, started)
 	if err != nil || len(loaded) == 0 {
 		return nil, nil, err
 	}
@@ -278,6 +308,7 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.S
 			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag, edited: string(m.ConsumerTag()) == capture.EditedTag,
 		})
 	}
+	c.emptySources = append(c.emptySources, file.Archive.Origin().EmptySources()...)
 	notes = slices.Concat(notes, file.Report.Notes(), file.Report.Changes())
 	if file.Format == capture.Parquet {
 		notes = append(notes, repeatsWithoutDirection(parcels)...)
@@ -331,16 +362,17 @@ func ask(std stdio) error {
 
 // publishAll publishes and says what became of each message that is not confirmed. Where the broker
 // ends the connection at one, those behind it go over another.
-func publishAll(ctx context.Context, std stdio, target *publishTarget) error {
+func publishAll(ctx context.Context, std stdio, target *publishTarget) (left leftOver, err error) {
 	parcels := target.parcels
 	done := newProgress(unscrubbed(std.err), len(parcels), "publishing")
 	var unconfirmed []broker.Outcome
-	var err error
 	fates := map[broker.Fate]int{}
 	for from, next := 0, 0; from < len(parcels); from = next {
 		next = len(parcels)
 		var told []broker.Outcome
+		attempt := slices.Repeat([]broker.Fate{broker.Unsent}, len(parcels)-from)
 		err = target.send(ctx, from, done, func(o broker.Outcome) {
+			attempt[o.Index] = o.Fate
 			o.Index += from
 			switch o.Fate {
 			case broker.Confirmed:
@@ -351,8 +383,10 @@ func publishAll(ctx context.Context, std stdio, target *publishTarget) error {
 				told = append(told, o)
 			}
 		})
+		left = leftOverOf(attempt, from, target.fitting)
 		if i := slices.IndexFunc(told, func(o broker.Outcome) bool { return o.Fatal }); i >= 0 {
 			next, err = told[i].Index+1, nil // the error is printed with the message
+			left = leftOver{from: len(parcels)}
 		}
 		for _, o := range told {
 			if o.Index < next {
@@ -375,13 +409,13 @@ func publishAll(ctx context.Context, std stdio, target *publishTarget) error {
 	}
 	fmt.Fprintf(std.out, "%s confirmed\n", plural.Of(fates[broker.Confirmed], "message"))
 	if err != nil {
-		return err
+		return left, err
 	}
 	// The broker has an unverified message, so a script that tried again would double it.
 	if fates[broker.Confirmed]+fates[broker.Unverified] < len(parcels) {
-		return exitCode(exitFailed)
+		return left, exitCode(exitFailed)
 	}
-	return nil
+	return left, nil
 }
 
 // publications yields the messages until ended is set.

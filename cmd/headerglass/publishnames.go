@@ -49,10 +49,13 @@ func (names recordedNames) exchangeNotes() []string {
 		"To put one queue's messages back into that queue only, use --to QUEUE.", len(names)))
 }
 
-// recordedFor returns the messages that are meant for a queue, and the plan's lines about that choice. exists reports
-// whether the broker is known to have a queue.
-func recordedFor(queue string, all []parcel, exists func(queue string) bool) (taken []parcel, notes []string, err error) {
+// recordedFor returns the messages that are meant for a queue, and the plan's lines about that choice. empty are the
+// sources that the files record without messages. exists reports whether the broker is known to have a queue.
+func recordedFor(queue string, all []parcel, empty []string, exists func(queue string) bool) (taken []parcel, notes []string, err error) {
 	names := recordedNamesOf(all)
+	for _, name := range empty {
+		names[name] += 0 // another file may have messages of it
+	}
 	if len(names) <= 1 {
 		return all, names.lines(), nil
 	}
@@ -75,21 +78,37 @@ func recordedFor(queue string, all []parcel, exists func(queue string) bool) (ta
 // orders-dlq-2. The file does not say which that was. But work and work-2 may well be two queues, so a suffix raises no
 // doubt if the broker has a queue of that name.
 func (names recordedNames) doubt(queue, name string, exists func(queue string) bool) string {
-	if names[name] == 0 {
+	if _, recorded := names[name]; !recorded {
 		return fmt.Sprintf("the messages are of several sources, and none is recorded for queue %q", queue)
 	}
 	if name != queue && exists(name) {
 		return fmt.Sprintf("the name %q is ambiguous: both queue %q and queue %q are recorded so", name, queue, name)
 	}
 
-	// A command appends a number. An explorer appends a hash, for which it shortens a long name.
-	const hashedStem = 91
-	suffixed := regexp.MustCompile(fmt.Sprintf(`^(%s(-\d+)+|%s-[0-9a-f]{8})$`,
-		regexp.QuoteMeta(name), regexp.QuoteMeta(name[:min(len(name), hashedStem)])))
+	suffixed := suffixedNames(name)
 	for _, other := range slices.Sorted(maps.Keys(names)) {
 		if other != name && suffixed.MatchString(other) && !exists(other) {
 			return fmt.Sprintf("the names are ambiguous: queue %q may be recorded as %q or as %q", queue, name, other)
 		}
 	}
 	return ""
+}
+
+// include reports whether one of the names may be that of the queue. A number as a suffix does not count: it is given
+// only beside the plain name, and work-2 is more often a queue of its own.
+func (names recordedNames) include(queue string) bool {
+	name := sources.Name(queue)
+	hashed := regexp.MustCompile("^" + hashedName(name) + "$")
+	return names[name] > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(names)), hashed.MatchString)
+}
+
+// suffixedNames matches what a source is called if its name is taken. A command appends a number, and an explorer a hash.
+func suffixedNames(name string) *regexp.Regexp {
+	return regexp.MustCompile(fmt.Sprintf(`^(%s(-\d+)+|%s)$`, regexp.QuoteMeta(name), hashedName(name)))
+}
+
+func hashedName(name string) (pattern string) {
+	const stem = 91 // an explorer shortens a long name
+
+	return regexp.QuoteMeta(name[:min(len(name), stem)]) + "-[0-9a-f]{8}"
 }

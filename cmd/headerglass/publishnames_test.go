@@ -80,7 +80,7 @@ func TestRecordedFor(t *testing.T) {
 			all = append(all, parcel{source: name})
 		}
 
-		taken, _, err := recordedFor(tc.queue, all, func(queue string) bool { return slices.Contains([]string{tc.queue, tc.existing}, queue) })
+		taken, _, err := recordedFor(tc.queue, all, nil, func(queue string) bool { return slices.Contains([]string{tc.queue, tc.existing}, queue) })
 		if len(taken) != tc.taken || (err != nil) != (tc.refusal != "") || (err != nil && !strings.Contains(err.Error(), tc.refusal)) {
 			t.Errorf("%+v: got %d messages and the error %v", tc, len(taken), err)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // The plan lists so many routing keys, and so many messages for each caveat.
@@ -16,7 +17,7 @@ const (
 )
 
 // plan says what is going to be published, and what may come of it. notes are about the files.
-func (c *publishCmd) plan(target *publishTarget, notes []string, env environment) []string {
+func (c *publishCmd) plan(target *publishTarget, notes []string) []string {
 	parcels := target.parcels
 	files := map[string]bool{}
 	keys := map[string]int{}
@@ -30,7 +31,7 @@ func (c *publishCmd) plan(target *publishTarget, notes []string, env environment
 		case p.bodyRedacted:
 			texts = []string{"with a redacted body, which cannot be published"}
 		case p.redacted:
-			texts = append(texts, c.redactedCaveat(env))
+			texts = append(texts, c.redactedCaveat())
 		}
 		if p.reconstructed {
 			texts = append(texts, "reconstructed from another tool's JSON, so the types of their headers are guesses")
@@ -65,20 +66,27 @@ func (c *publishCmd) plan(target *publishTarget, notes []string, env environment
 			lines = append(lines, fmt.Sprintf("  and %d more", more))
 		}
 	}
-	unchecked := "Not checked: a queue at its length limit drops its oldest message for each new one, by default."
-	if c.To != nil {
-		unchecked = "Not checked: policies, and what others publish meanwhile. A queue at its length limit drops its oldest message for each new one, by default."
+	if target.mayDouble() {
+		lines = append(lines, "The messages were saved from this queue, and any that it still has will be there twice: "+c.consentTo(source.RiskDuplicates)+".")
 	}
+	if c.To != nil {
+		return lines
+	}
+
+	unchecked := "Not checked: a queue at its length limit drops its oldest message for each new one, by default."
 	if *c.Exchange != "" {
 		unchecked += " If the exchange has an alternate exchange, a message that only that one routes is confirmed too."
 	}
 	return append(lines, unchecked)
 }
 
-func (c *publishCmd) redactedCaveat(env environment) string {
-	const text = "with redacted values, in whose place consumers would get zeros and asterisks: "
-	if c.acceptsRedacted(env) {
-		return text + "accepted"
+func (c *publishCmd) redactedCaveat() string {
+	return "with redacted values, in whose place consumers would get zeros and asterisks: " + c.consentTo(source.RiskRedacted)
+}
+
+func (c *publishCmd) consentTo(risk source.Risk) string {
+	if c.accepts(risk) {
+		return "accepted"
 	}
-	return text + "nothing is published without --accept " + acceptRedacted
+	return "nothing is published without --accept " + string(risk)
 }

@@ -17,16 +17,23 @@ type publishTarget struct {
 	// notes are the plan's lines about the recorded names and the routes.
 	notes   []string
 	caveats func(index int) []string
+	// fitting is how many of the messages come before the first one that has no room.
+	fitting int
+	// savedFromIt is set if the files record the queue as the source of a message.
+	savedFromIt, mayHoldMessages bool
 	// send publishes the messages from an index on. Outcomes count from that index.
 	send func(ctx context.Context, from int, bar *progress, tell func(broker.Outcome)) error
 }
 
+func (t *publishTarget) mayDouble() bool { return t.savedFromIt && t.mayHoldMessages }
+
 // exchangeTarget does not connect.
 func (c *publishCmd) exchangeTarget(publisher *broker.Publisher, all []parcel) *publishTarget {
-	parcels := c.first(all)
+	parcels := c.part(all)
 	return &publishTarget{
 		name:    publisher.Target(),
 		parcels: parcels,
+		fitting: len(parcels),
 		notes:   recordedNamesOf(parcels).exchangeNotes(),
 		caveats: func(index int) []string { return publisher.Caveats(parcels[index].Publication) },
 		send: func(ctx context.Context, from int, bar *progress, tell func(broker.Outcome)) error {
@@ -54,7 +61,7 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 	}
 
 	var unasked error
-	parcels, notes, err := recordedFor(*c.To, all, func(queue string) bool {
+	parcels, notes, err := recordedFor(*c.To, all, c.emptySources, func(queue string) bool {
 		depth, err := router.Depth(ctx, queue)
 		unasked = cmp.Or(unasked, err)
 		return depth.Counted || depth.Locked
@@ -63,7 +70,12 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 		return nil, err
 	}
 
-	parcels = c.first(parcels)
+	parcels = c.part(parcels)
+	name := fmt.Sprintf("queue %q in vhost %q at %s", *c.To, vhost, address)
+	if len(parcels) == 0 {
+		return &publishTarget{name: name, notes: notes}, nil
+	}
+
 	messages := make([]action.Message, len(parcels))
 	for i, p := range parcels {
 		messages[i] = action.Message(p.Publication)
@@ -74,9 +86,12 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 	}
 
 	return &publishTarget{
-		name:    fmt.Sprintf("queue %q in vhost %q at %s", *c.To, vhost, address),
-		parcels: parcels,
-		notes:   append(notes, plan.Lines...),
+		name:            name,
+		parcels:         parcels,
+		fitting:         plan.Fitting,
+		savedFromIt:     recordedNamesOf(parcels).include(*c.To),
+		mayHoldMessages: plan.MayHoldMessages,
+		notes:           append(notes, plan.Lines...),
 		caveats: func(index int) []string {
 			sent := parcels[index].Publication
 			if sent.Header = plan.Header(index); sent.Header == nil {
@@ -93,14 +108,6 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 	}, nil
 }
 
-// withSuggestion adds the virtual host or the queue that --to may have meant. publish has no flag --management, so
-// only the variable of the other commands keeps it from looking for the API.
-func (c *publishCmd) withSuggestion(ctx context.Context, cfg broker.Config, env environment, err error) error {
-	cfg.Queue = *c.To
-	cfg.SeekManagement = cmp.Or(env.get(envPrefix+"_MANAGEMENT"), managementAuto) == managementAuto
-	return broker.WithSuggestion(ctx, cfg, err)
-}
-
 func publishFate(o action.Outcome) broker.Fate {
 	switch {
 	case o.Returned:
@@ -115,8 +122,9 @@ func publishFate(o action.Outcome) broker.Fate {
 	return broker.Unknown
 }
 
-// first applies --count.
-func (c *publishCmd) first(parcels []parcel) []parcel {
+// part applies --skip and --count.
+func (c *publishCmd) part(parcels []parcel) []parcel {
+	parcels = parcels[min(c.Skip, len(parcels)):]
 	if c.Count == 0 {
 		return parcels
 	}

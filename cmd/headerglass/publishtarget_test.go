@@ -50,6 +50,19 @@ func (a *actingOn) saveAndPurge(name string, counts map[string]int, queues ...st
 	return file
 }
 
+// publishRest runs the command that publish has offered.
+func (a *actingOn) publishRest(said string) {
+	a.t.Helper()
+	command := firstGroup([]byte(said), `(?m)^  headerglass (publish .*)$`)
+	if command == "" {
+		a.t.Fatalf("got %s, want a command for the rest", said)
+	}
+
+	words := strings.Fields(strings.ReplaceAll(command, "'", ""))
+	words[slices.Index(words, "--amqp")+1] = a.url // with its password
+	asked(a.t, "", words...)
+}
+
 func (a *actingOn) numberedFile(n int, key string) string {
 	var lines strings.Builder
 	for i := range n {
@@ -104,7 +117,7 @@ func putBackBesideAPublisher(a *actingOn, kind, format string, limited bool) {
 
 	stop := a.publishLive()
 	for _, queue := range saved {
-		a.publishTo(exitOK, queue, flags, fmt.Sprint(counts[queue], " messages confirmed"))
+		a.publishTo(exitOK, queue, flags+"|--accept|duplicates", fmt.Sprint(counts[queue], " messages confirmed"))
 	}
 	live := stop()
 
@@ -245,6 +258,16 @@ func TestNodePublishToReportsACutConnection(t *testing.T) {
 	if arrived := a.waiting(t); confirmed+unknown+unsent != n || arrived < confirmed || arrived > confirmed+unknown {
 		t.Errorf("got %d confirmed, %d unknown and %d unsent of %d, of which %d have arrived", confirmed, unknown, unsent, n, arrived)
 	}
+
+	a.publishRest(out)
+	arrived := map[string]bool{}
+	all := a.take("q", a.waiting(t), false)
+	for _, d := range all {
+		arrived[string(d.Body)] = true
+	}
+	if len(arrived) != n || len(all) > n+unknown {
+		t.Errorf("after the rest: got %d messages, %d of them distinct, want %d and at most %d duplicates", len(all), len(arrived), n, unknown)
+	}
 }
 
 func TestNodeALargeBodyGoesBackFromAFileOfTwoQueues(t *testing.T) {
@@ -261,4 +284,62 @@ func TestNodeALargeBodyGoesBackFromAFileOfTwoQueues(t *testing.T) {
 	if got := a.take("large", 1, false)[0].Body; !bytes.Equal(got, body) {
 		t.Errorf("got another body of %d bytes, want %d", len(got), len(body))
 	}
+}
+
+func TestNodePublishToDoublesOnlyWithConsent(t *testing.T) {
+	t.Parallel()
+	for _, format := range []string{"jsonl", "zip", "parquet", "pcapng"} {
+		t.Run(format, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			a.filled("orders:eu", nil, 3)
+			a.filled("other", nil, 1)
+			file := a.saveAndPurge("backup."+format, map[string]int{"orders:eu": 3}, "orders:eu")
+
+			a.publishTo(exitOK, "orders:eu", file, "has 0 ready messages", "3 messages confirmed")
+			a.publishTo(exitUsage, "orders:eu", file, "has 3 ready messages", "--accept duplicates")
+			a.publishTo(exitOK, "orders:eu", file+"|--dry-run", "--accept duplicates")
+			a.publishTo(exitOK, "other", file, "has 1 ready message")
+			a.expectOnly(map[string]int{"orders:eu": 3, "other": 4})
+
+			a.publishTo(exitOK, "orders:eu", file+"|--accept|duplicates")
+			a.expect("orders:eu", "0 1 2 0 1 2")
+		})
+	}
+}
+
+func TestNodePublishToCountsWhatAConsumerHolds(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("held", nil, 3)
+	file := filepath.Join(a.dir, "backup.jsonl")
+	a.ask(exitOK, "export", "--queue", "held", "--out", file)
+	a.untilWaiting(t, "held", 3)
+	stop := a.work("held", 10, func(*amqp.Channel, amqp.Delivery) {})
+	a.untilWaiting(t, "held", 0)
+
+	a.publishTo(exitUsage, "held", file+"|--management|off", "could not be counted", "--accept duplicates")
+	eventually.True(t, hangTimeout, "the statistics show the messages", func() bool {
+		return strings.Contains(a.publishTo(exitOK, "held", file+"|--dry-run|--management|"+a.management), "and 3 unacked")
+	})
+	a.publishTo(exitUsage, "held", file+"|--management|"+a.management, "--accept duplicates")
+	stop()
+	a.untilWaiting(t, "held", 3)
+}
+
+func TestNodePublishToKeepsWithinAPolicysLimit(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.node.Do(t, http.MethodPut, "policies/"+a.vhost+"/short", map[string]any{"pattern": "^short", "definition": map[string]any{"max-length": 5}})
+	a.filled("short", nil, 3)
+	a.filled("short-unseen", nil, 3)
+	file := a.numberedFile(4, "key")
+
+	said := a.publishTo(exitFailed, "short", file+"|--management|"+a.management, "would exceed its length limit", "2 messages confirmed")
+	a.expect("short", "0 1 2 0 1")
+	a.publishRest(said)
+	a.expect("short", "2 3")
+
+	a.publishTo(exitFailed, "short-unseen", a.numberedFile(300, "key")+"|--management|off", "Could not check the length limit",
+		"may have dropped them", "not sent: 29")
 }

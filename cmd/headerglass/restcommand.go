@@ -19,8 +19,12 @@ func (l commandLine) offerRest(report action.Report, env environment) []string {
 	if rest.Exact {
 		lines[0] = "This command sends them. Its limit leaves out later arrivals, such as messages of the trial that fail again."
 	}
+	return append(lines, l.withoutTrial(rest.Limit).offerToRun(env)...)
+}
 
-	command := l.withoutTrial(rest.Limit).offered(nil, -1)
+// offerToRun returns the command without its secrets, after the lines that say what it needs.
+func (l commandLine) offerToRun(env environment) (lines []string) {
+	command := l.offered(nil, -1)
 	if strings.Contains(command, ":"+passwordPlaceholder+"@") {
 		lines = append(lines, "Put your password in place of "+passwordPlaceholder+".")
 	}

@@ -60,6 +60,7 @@ func (c Config) withDefaults() Config {
 	c.Origin.skipped = new(atomic.Pointer[func(Message) string])
 	c.Origin.noTime = new(noTimeMarks)
 	c.Origin.recorded = new(atomic.Pointer[[]recordedRun])
+	c.Origin.empty = new(atomic.Pointer[[]string])
 	c.BodyLimit = max(cmp.Or(c.BodyLimit, DefaultBodyLimit), 0)
 	if c.Dialect == nil {
 		c.Dialect = fieldtable.Lenient()

@@ -23,6 +23,7 @@ type Origin struct {
 	noTime  *noTimeMarks                           // see Archive.MarkNoTime
 
 	recorded *atomic.Pointer[[]recordedRun] // see Writer.SetRecordedSource
+	empty    *atomic.Pointer[[]string]      // see Writer.AddEmptySources
 }
 
 // Redacts reports whether the archive that the messages are in has a Config.Redact. o may be nil.

@@ -1,6 +1,8 @@
 package archive
 
 import (
+	"maps"
+	"slices"
 	"sort"
 	"strings"
 )
@@ -14,9 +16,7 @@ type recordedRun struct {
 
 // SetRecordedSource names the source that a file records for the messages that are committed from now on; "": none.
 func (w *Writer) SetRecordedSource(name string) {
-	const maxName = 255
-
-	name = strings.ToValidUTF8(name[:min(len(name), maxName)], "\uFFFD")
+	name = recordedName(name)
 	origin := w.a.Origin()
 	next := w.seg.base + uint64(w.seg.n.Load())
 	if name == origin.RecordedSource(next) {
@@ -30,6 +30,52 @@ func (w *Writer) SetRecordedSource(name string) {
 
 	// Readers of the earlier slice do not see the element that is added.
 	origin.recorded.Store(new(append(runs, recordedRun{next, strings.Clone(name)})))
+}
+
+// AddEmptySources notes sources that a file names, and has no message of.
+func (w *Writer) AddEmptySources(names []string) {
+	const maxNames = 10_000 // they are outside the memory limit
+
+	if len(names) == 0 {
+		return
+	}
+
+	origin := w.a.Origin()
+	all := slices.Clone(origin.EmptySources())
+	for _, name := range names[:min(len(names), maxNames-len(all))] {
+		if name != "" {
+			all = append(all, strings.Clone(recordedName(name)))
+		}
+	}
+	slices.Sort(all)
+	origin.empty.Store(new(slices.Compact(all)))
+}
+
+func recordedName(name string) string {
+	const maxName = 255
+
+	return strings.ToValidUTF8(name[:min(len(name), maxName)], "\uFFFD")
+}
+
+// EmptySources returns the names from [Writer.AddEmptySources]. The caller must not change them.
+func (o *Origin) EmptySources() []string {
+	if o.empty == nil || o.empty.Load() == nil {
+		return nil
+	}
+	return *o.empty.Load()
+}
+
+// RecordedSources returns every source that the files name, with or without messages.
+func (o *Origin) RecordedSources() []string {
+	names := map[string]bool{}
+	for _, name := range o.EmptySources() {
+		names[name] = true
+	}
+	for _, run := range o.recordedRuns() {
+		names[run.name] = true
+	}
+	delete(names, "")
+	return slices.Sorted(maps.Keys(names))
 }
 
 // RecordedSource returns the source that the file of a message records for it, or "". That is often the name of a

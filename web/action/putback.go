@@ -8,7 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/ackproof"
+	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // PutBack sends messages of a file to one queue, with the bytes and the routes of a restore. It takes nothing from a
@@ -16,9 +19,14 @@ import (
 type PutBack struct {
 	// Lines describe the routes, what is dropped, and what cannot go.
 	Lines []string
+	// MayHoldMessages is false only if the queue is known to be empty.
+	MayHoldMessages bool
+	// Fitting is how many of the messages come before the first one that the queue has no room for.
+	Fitting int
 
 	courier  *courier
 	target   *target
+	gauge    *gauge
 	messages []putBackMessage
 }
 
@@ -40,17 +48,9 @@ func (m *putBackMessage) refusal() string {
 // the message with an index. The caller closes b.
 func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message, name func(index int) string) (*PutBack, error) {
 	t := &target{queue: queue, routes: map[address]*chosenRoute{}}
-	var err error
-	if t.facts, err = b.Target(ctx, queue); err != nil {
-		return nil, err
-	}
-	if t.facts.Missing {
-		return nil, errors.New(t.noRoom())
-	}
-
 	c := &courier{preparer: &preparer{Request: &Request{Verb: Restore, Queue: queue}, lookup: &lookup{}}}
 	c.use(b)
-	p := &PutBack{courier: c, target: t, messages: make([]putBackMessage, len(messages))}
+	p := &PutBack{courier: c, target: t, gauge: newGauge(c, t), messages: make([]putBackMessage, len(messages))}
 	plan := newPlan(Restore, &Record{Queue: queue})
 	plan.byQueue[queue] = t
 	plan.targets = []*target{t}
@@ -66,22 +66,62 @@ func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message
 		plan.add(&next.item, &next.out)
 	}
 
-	free := roomOf(t.facts)
-	plan.refuse(t, func(it *item) string {
-		p.messages[it.N].unfit = t.admit(it, &free)
-		return p.messages[it.N].unfit
-	})
-	if err := c.chooseRoutes(ctx, plan, t); err != nil {
+	if err := c.checkTargets(ctx, plan, promisedRoom{}); err != nil {
 		return nil, err
 	}
+	if t.facts.Missing {
+		return nil, errors.New(t.noRoom())
+	}
+	p.noteUnadmitted()
 
-	plan.Warnings = t.lifetimeRisks()
 	if t.facts.Stream && len(plan.named(func(it *item) bool { return it.traits.nested })) > 0 {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("Queue %q is a stream, which can drop headers that are tables or arrays.", queue))
 	}
 	plan.complete()
-	p.Lines = plan.Details("publish")
+
+	var content string
+	content, p.MayHoldMessages = p.describeContent(ctx)
+	p.Lines = append([]string{content}, plan.Details("publish")...)
 	return p, nil
+}
+
+// noteUnadmitted finds the messages that the check of the target has taken out for lack of room.
+func (p *PutBack) noteUnadmitted() {
+	admitted := make([]bool, len(p.messages))
+	for _, it := range p.target.items {
+		admitted[it.N] = true
+	}
+
+	p.Fitting = len(p.messages)
+	for i := range p.messages {
+		if m := &p.messages[i]; !admitted[i] && m.refusal() == "" {
+			m.unfit = p.target.noRoom()
+			p.Fitting = min(p.Fitting, i)
+		}
+	}
+}
+
+// describeContent says what the queue holds. Statistics are asked only about a queue with a consumer: for some
+// seconds after an export and a purge, they still show the export's unacked messages.
+func (p *PutBack) describeContent(ctx context.Context) (line string, mayHoldMessages bool) {
+	queue, depth := p.target.queue, p.target.facts.Depth
+	if !depth.Counted {
+		return fmt.Sprintf("Queue %q could not be counted.", queue), true
+	}
+
+	ready := fmt.Sprintf("Queue %q has %s", queue, plural.Of(depth.Ready, "ready message"))
+	if depth.Consumers == 0 {
+		return ready + ".", depth.Ready > 0
+	}
+
+	var statistics ackproof.Statistics
+	if api, ok := p.courier.broker.(capability.AckCounter); ok {
+		statistics, _ = api.AckStatistics(ctx, queue)
+	}
+	if !statistics.Collected {
+		return ready + ", and a consumer whose unacked messages could not be counted.", true
+	}
+	return fmt.Sprintf("%s, and %d unacked.", ready, statistics.Unacked), depth.Ready+statistics.Unacked > 0
 }
 
 // prepareFromFile leaves user_id and a truncated body to Broker.Send, which refuses such a message by itself.
@@ -113,7 +153,7 @@ func (p *PutBack) Header(index int) []byte {
 
 // Send publishes the messages from an index on, in order. Outcomes count from that index, and those that cannot go
 // are Refused. A message without an outcome was not sent. Of how, it takes Rate, InFlight and Blocked. remark is told
-// of a route that differs from the plan.
+// of a route that differs from the plan, and of the queue's count afterwards.
 func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(string), tell func(Outcome)) (err error) {
 	rest := p.messages[from:]
 	t := &transfer{c: p.courier, target: p.target}
@@ -124,7 +164,7 @@ func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(str
 		}
 	}
 
-	for err == nil && len(t.items) > 0 {
+	for err == nil && t.halt == "" && len(t.items) > 0 {
 		err = p.sendLeg(ctx, t, how, func(o Outcome) {
 			o.Index = t.leg[o.Index].N - from
 			tell(o)
@@ -134,12 +174,17 @@ func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(str
 			t.items = t.items[len(t.leg):]
 		case errors.Is(err, ErrNoRoute) && t.reroute(ctx, err):
 			err = nil
-			for _, text := range t.c.outcome.Remarks {
-				remark(text)
-			}
-			t.c.outcome.Remarks = nil
+			p.passOnRemarks(remark)
 		}
 	}
+
+	if err == nil {
+		err = p.gauge.countAfterwards(ctx)
+	}
+	if err == nil && t.halt != "" {
+		err = errors.New(t.halt)
+	}
+	p.passOnRemarks(remark)
 
 	for i := range rest {
 		if reason := rest[i].refusal(); reason != "" {
@@ -149,6 +194,14 @@ func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(str
 	return err
 }
 
+func (p *PutBack) passOnRemarks(remark func(string)) {
+	for _, text := range p.courier.outcome.Remarks {
+		remark(text)
+	}
+	p.courier.outcome.Remarks = nil
+}
+
+// sendLeg sets t.halt if the gauge stops it.
 func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func(Outcome)) error {
 	var route Route
 	t.leg, route = t.nextLeg()
@@ -157,16 +210,50 @@ func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func
 	route.Blocked = how.Blocked
 
 	var ended atomic.Bool
-	return t.c.broker.Send(ctx, route, func(yield func(Message) bool) {
+	fates := make(chan Fate, len(t.leg))
+	inFlight := 0
+	err := t.c.broker.Send(ctx, route, func(yield func(Message) bool) {
 		for _, it := range t.leg {
+			if p.gauge.due(it) {
+				p.awaitConfirms(ctx, fates, inFlight) // the queue's count includes a message only once it is confirmed
+				inFlight = 0
+				if ended.Load() || ctx.Err() != nil {
+					return
+				}
+				if reason := p.gauge.look(ctx, it); reason != "" {
+					t.halt = fmt.Sprintf("stopped at %s: %s", it.name, reason)
+					return
+				}
+			}
+
+			p.gauge.sending(it)
+			inFlight++
 			if ended.Load() || !yield(p.messages[it.N].out.publication(it.route.kind)) {
 				return
 			}
 		}
 	}, func(o Outcome) {
-		if o.Fate == Unsent {
+		if o.Fate == Unsent || o.Fate == Unknown || o.Fatal {
 			ended.Store(true)
 		}
 		tell(o)
+		fates <- o.Fate
 	})
+
+	p.awaitConfirms(context.WithoutCancel(ctx), fates, len(fates))
+	return cmp.Or(err, context.Cause(ctx))
+}
+
+// awaitConfirms waits for so many outcomes, and tells the gauge of those that are confirms.
+func (p *PutBack) awaitConfirms(ctx context.Context, fates <-chan Fate, n int) {
+	for range n {
+		select {
+		case fate := <-fates:
+			if fate == Confirmed {
+				p.gauge.confirmed++
+			}
+		case <-ctx.Done():
+			return
+		}
+	}
 }

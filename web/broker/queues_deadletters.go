@@ -67,6 +67,8 @@ type FoundDeadLetters struct {
 	// Queues hold messages now. Their Ready and Consumers come from the queues themselves where the user may ask: the
 	// statistics can miss the latest messages, and still show a consumer that has left.
 	Queues []FoundQueue
+	// All names every dead-letter queue, also the empty ones and those that are not to be read.
+	All []string
 	// Unread hold only copies, and are not among them.
 	Unread []UnreadCopies
 	// Notes are sentences about the queues with messages that are not among them.
@@ -129,6 +131,9 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 
 		for _, q := range host.Queues {
 			q.HoldsDeadLetters = host.HoldsDeadLetters(q) || heldHere[q.Name]
+			if q.HoldsDeadLetters {
+				found.All = append(found.All, q.Name)
+			}
 			if q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown) {
 				if found.add(&host, q, counter, l.cfg.Remedies) && heldHere[q.Name] {
 					held = append(held, q.Name)

@@ -12,6 +12,9 @@ const (
 	messageComment     = "headerglass message "
 	overwrittenComment = "; some of its values were overwritten before it was stored"
 	marksComment       = "headerglass redacted: "
+	sourceComment      = "headerglass source: "
+	// emptySourceComment is on the last packet, once for each name.
+	emptySourceComment = "headerglass empty source: "
 
 	// maxMarksComment keeps a comment within the 65,535 bytes of a pcapng option.
 	maxMarksComment = 60_000
@@ -42,4 +45,20 @@ func marksIn(comments []string) redacted.Marks {
 		return redacted.Marks(exact.String())
 	}
 	return marks
+}
+
+// noteSources reads what the comments of a packet say of sources. An export has one message after the other, so the
+// next message to be complete is the one that begins in this packet.
+func (r *recorder) noteSources(comments []string) {
+	var empty []string
+	for _, c := range comments {
+		if strings.HasPrefix(c, messageComment) {
+			r.nextSource = ""
+		} else if name, ok := strings.CutPrefix(c, sourceComment); ok {
+			r.nextSource = recordedSource(name)
+		} else if name, ok := strings.CutPrefix(c, emptySourceComment); ok {
+			empty = append(empty, name)
+		}
+	}
+	r.writer.AddEmptySources(empty)
 }

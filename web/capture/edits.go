@@ -26,6 +26,7 @@ const EditedTag = "headerglass: edited"
 type exportLine struct {
 	typedjson.Message
 	Source     recordedSource  `json:"source"`
+	Empty      sourceNames     `json:"empty_sources"`
 	Dialect    json.RawMessage `json:"dialect"`
 	Properties json.RawMessage `json:"properties"`
 	Headers    json.RawMessage `json:"headers"`

@@ -101,6 +101,12 @@ func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, l
 			d.header = e
 		case BodyBin:
 			d.body = e
+		case EmptySourcesFile:
+			text, err := e.read(maxLine, errFileLength, &left)
+			if err != nil {
+				return err
+			}
+			s.writer.AddEmptySources(parseSourceNames(text))
 		}
 	}
 	all = slices.DeleteFunc(all, func(d *folder) bool { return d.header == nil })

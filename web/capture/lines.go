@@ -134,6 +134,7 @@ func (s *streams) line(text []byte, long longBodies) error {
 	if err := checkAddress(d.Exchange, d.RoutingKey); err != nil {
 		return err
 	}
+	s.writer.AddEmptySources(e.Empty)
 	s.recordFrom(e.Source, &d, e.Received, e.Body, removed)
 	return nil
 }

@@ -82,6 +82,7 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 			f.Missing += cut(comment)
 			f.Partial = f.Partial || saysIncomplete(comment)
 		}
+		f.noteSources(options.Comments)
 		f.decode(data, ci, linkType(ci), marksIn(options.Comments))
 	}
 }

@@ -126,6 +126,8 @@ func (r Report) Notes() []string {
 type recorder struct {
 	writer *archive.Writer
 	stored func() // if set, it is called after each message
+	// nextSource is what a comment of a capture records for the message being read.
+	nextSource recordedSource
 	Report
 }
 
@@ -150,7 +152,8 @@ func (r *recorder) Method(uint16, uint16, uint16, []byte) {}
 
 // Content takes a message of a capture.
 func (r *recorder) Content(c Content) {
-	r.record(&c.Delivery, c.Received, c.Body, c.marks.Spans(c.Delivery.Header))
+	r.recordFrom(r.nextSource, &c.Delivery, c.Received, c.Body, c.marks.Spans(c.Delivery.Header))
+	r.nextSource = ""
 	switch c.Method {
 	case wire.MethodBasicPublish:
 		r.Published++

@@ -35,7 +35,8 @@ func readRows(ctx context.Context, f *File, s *streams, cfg Config) error {
 		}, row.Received, row.Body[:min(len(row.Body), s.bodyLimit)], row.Removed)
 		return nil
 	})
-	s.Partial = saysIncomplete(about)
+	s.Partial = saysIncomplete(about.Text)
+	s.writer.AddEmptySources(parseSourceNames([]byte(about.EmptySources)))
 	if err != nil && ctx.Err() == nil {
 		return &Error{Offset: -1, Err: err}
 	}

@@ -42,6 +42,9 @@ const (
 //
 // Memory does not grow with the number of messages.
 type Writer struct {
+	// EmptySources are named when the connection ends.
+	EmptySources []string
+
 	ng             *pcapgo.NgWriter
 	packet         gopacket.SerializeBuffer
 	frames         []byte
@@ -94,7 +97,11 @@ func (w *Writer) Write(m archive.Message) error {
 	}
 	w.frames = wire.AppendContentHeader(w.frames, 1, header)
 	w.frames = wire.AppendBody(w.frames, 1, m.Body(), bodyFrame)
-	if err := w.send(from, to, w.frames, append([]string{comment(m)}, marksComments(m)...)...); err != nil {
+	comments := append([]string{comment(m)}, marksComments(m)...)
+	if origin := m.Origin(); origin != nil && origin.Source != "" {
+		comments = append(comments, sourceComment+origin.Source)
+	}
+	if err := w.send(from, to, w.frames, comments...); err != nil {
 		return err
 	}
 	if cap(w.frames) > largeBuffer {
@@ -140,7 +147,11 @@ func (w *Writer) End(comment string) error {
 			side[0].seq++
 			comment = ""
 		}
-		if err := w.emit(&w.broker, &w.client, layers.TCP{ACK: true}, nil, ""); err != nil {
+		var empty []string
+		for _, name := range w.EmptySources {
+			empty = append(empty, emptySourceComment+name)
+		}
+		if err := w.emit(&w.broker, &w.client, layers.TCP{ACK: true}, nil, empty...); err != nil {
 			return err
 		}
 	}

@@ -79,6 +79,8 @@ type Selection struct {
 	Shown []string
 	// Sourced: the messages are of several sources, each with numbers of its own.
 	Sourced bool
+	// Sources, if set, returns the names of all sources that were searched. Close records those without a message.
+	Sources func() []string
 	// Last is the largest sequence number of the messages, Count how many there are. Nothing is
 	// selected where Count is 0.
 	Last  uint64

@@ -18,37 +18,40 @@ func jsonLines() Format {
 		Use:       "typed headers and raw bytes, a line each",
 		Decodes:   true,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
-			return &jsonlWriter{w: w, s: s, line: openLine{w: w}}, nil
+			return &jsonlWriter{w: w, s: s, line: openLine{w: w}, written: writtenSources{}}, nil
 		},
 	}
 }
 
-// jsonlWriter marks an incomplete file by one more member of its last message, so that every line is still a
+// jsonlWriter puts what it says of the whole file into further members of its last message, so that every line is still a
 // message. Where that may be needed, it leaves each line open until it knows whether another follows.
 type jsonlWriter struct {
 	w    io.Writer
 	s    Selection
 	buf  []byte
 	line openLine
+
+	written writtenSources
 }
 
 func (e *jsonlWriter) Write(m archive.Message) error {
-	err := e.line.end("")
+	m = e.written.add(m)
+	err := e.line.end("", "")
 	if err != nil {
 		return err
 	}
-	if e.s.More || e.s.Incomplete != "" || e.s.Late != nil {
-		e.buf, err = typedjson.WriteWhole(&e.line, e.buf, asRecorded(m), e.s.dialect(m))
+	if e.s.More || e.s.Incomplete != "" || e.s.Late != nil || e.s.Sources != nil {
+		e.buf, err = typedjson.WriteWhole(&e.line, e.buf, m, e.s.dialect(m))
 		return err
 	}
-	if e.buf, err = typedjson.WriteWhole(e.w, e.buf, asRecorded(m), e.s.dialect(m)); err != nil {
+	if e.buf, err = typedjson.WriteWhole(e.w, e.buf, m, e.s.dialect(m)); err != nil {
 		return err
 	}
 	_, err = e.w.Write([]byte{'\n'})
 	return err
 }
 
-func (e *jsonlWriter) Close() error { return e.line.end(e.s.Remark()) }
+func (e *jsonlWriter) Close() error { return e.line.end(e.s.Remark(), e.written.emptyJSON(e.s)) }
 
 // openLine writes a JSON object but for its last byte, the closing brace.
 type openLine struct {
@@ -71,14 +74,17 @@ func (l *openLine) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// end closes the line if one is open, with a remark unless that is empty.
-func (l *openLine) end(remark string) error {
+// end closes the line if one is open, with a remark and the JSON of the empty sources, unless they are "".
+func (l *openLine) end(remark, emptySources string) error {
 	if len(l.held) == 0 {
 		return nil
 	}
 	rest := l.held[:0]
 	if remark != "" {
 		rest = fmt.Appendf(rest, ",%q:%q", capture.IncompleteMember, remark)
+	}
+	if emptySources != "" {
+		rest = fmt.Appendf(rest, ",%q:%s", capture.EmptySourcesMember, emptySources)
 	}
 	rest = append(rest, '}', '\n')
 	l.held = rest[:0]

@@ -22,14 +22,14 @@ func parquetRows() Format {
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
 			if s.Bulk && s.Late == nil {
 				file, err := lake.NewBulkWriter(w, s.String())
-				return bulkWriter{file, s}, err
+				return bulkWriter{file, s, writtenSources{}}, err
 			}
 			file, err := lake.NewWriter(w, s.Dialect, s.String())
 			if err != nil {
 				return nil, err
 			}
 			file.KeepMarks() // any message of a selection may be a redacted one
-			return parquetWriter{file, s}, nil
+			return parquetWriter{file, s, writtenSources{}}, nil
 		},
 	}
 }
@@ -38,23 +38,35 @@ func parquetRows() Format {
 type parquetWriter struct {
 	*lake.Writer
 	selection Selection
+	written   writtenSources
 }
 
 func (w parquetWriter) Write(m archive.Message) error {
 	w.SetDialect(w.selection.dialect(m))
-	return w.Writer.Write(asRecorded(m))
+	return w.Writer.Write(w.written.add(m))
 }
 
 func (w parquetWriter) Close() error {
 	w.SetAbout(w.selection.String())
+	if names := w.written.emptyJSON(w.selection); names != "" {
+		w.SetEmptySources(names)
+	}
 	return w.Writer.Close()
 }
 
 type bulkWriter struct {
 	*lake.BulkWriter
 	selection Selection
+	written   writtenSources
 }
 
 func (w bulkWriter) Write(m archive.Message) error {
-	return w.BulkWriter.Write(asRecorded(m), w.selection.dialect(m))
+	return w.BulkWriter.Write(w.written.add(m), w.selection.dialect(m))
+}
+
+func (w bulkWriter) Close() error {
+	if names := w.written.emptyJSON(w.selection); names != "" {
+		w.SetEmptySources(names)
+	}
+	return w.BulkWriter.Close()
 }

@@ -3,6 +3,7 @@ package export
 import (
 	"io"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/capture"
 )
 
@@ -17,7 +18,7 @@ func wireshark() Format {
 		Copies:     1,    // its frames
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
 			c, err := capture.NewWriter(w, s.String())
-			return wiresharkWriter{c, s}, err
+			return wiresharkWriter{c, s, writtenSources{}}, err
 		},
 	}
 }
@@ -25,10 +26,14 @@ func wireshark() Format {
 type wiresharkWriter struct {
 	*capture.Writer
 	selection Selection
+	written   writtenSources
 }
+
+func (w wiresharkWriter) Write(m archive.Message) error { return w.Writer.Write(w.written.add(m)) }
 
 // Close says on the last packets what was not known when the file's comment was written.
 func (w wiresharkWriter) Close() error {
+	w.EmptySources = w.written.empty(w.selection)
 	if w.selection.Late != nil && w.selection.Remark() != "" {
 		return w.End(w.selection.String())
 	}
@@ -36,4 +41,7 @@ func (w wiresharkWriter) Close() error {
 }
 
 // Cut says in a comment on the last packets what is missing.
-func (w wiresharkWriter) Cut(missing int) error { return w.End(capture.CutOff(missing)) }
+func (w wiresharkWriter) Cut(missing int) error {
+	w.EmptySources = w.written.empty(w.selection)
+	return w.End(capture.CutOff(missing))
+}

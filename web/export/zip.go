@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
@@ -39,7 +40,7 @@ func zipFolders() Format {
 			// Folders sort by number in any program: as many digits as the last one has, and some
 			// for company.
 			digits := max(len(fmt.Sprint(s.Last)), 6)
-			return &zipWriter{s: s, z: z, digits: digits}, nil
+			return &zipWriter{s: s, z: z, digits: digits, written: writtenSources{}}, nil
 		},
 	}
 }
@@ -56,9 +57,13 @@ type zipWriter struct {
 	z      *zip.Writer
 	digits int
 	buf    []byte
+
+	written writtenSources
+	last    time.Time // when the latest message was received
 }
 
 func (e *zipWriter) Write(m archive.Message) error {
+	e.last = m.Received()
 	folder := fmt.Sprintf("%0*d/", e.digits, m.Seq())
 	if e.s.Sourced {
 		folder = m.Origin().Source + "-" + folder
@@ -67,7 +72,7 @@ func (e *zipWriter) Write(m archive.Message) error {
 	if err != nil {
 		return err
 	}
-	if e.buf, err = typedjson.WriteMessage(w, e.buf, asRecorded(m), e.s.dialect(m), nil); err != nil {
+	if e.buf, err = typedjson.WriteMessage(w, e.buf, e.written.add(m), e.s.dialect(m), nil); err != nil {
 		return err
 	}
 	if _, err := w.Write([]byte{'\n'}); err != nil {
@@ -101,21 +106,27 @@ func (e *zipWriter) header(m archive.Message, name string, method uint16) *zip.F
 	return &zip.FileHeader{Name: name, Modified: m.Received().UTC(), Method: method}
 }
 
-func (e *zipWriter) comment(text string) error {
-	return e.z.SetComment(text[:min(len(text), maxZipComment)])
-}
+// end writes what is said of the whole file.
+func (e *zipWriter) end(comment string) error {
+	if names := e.written.emptyJSON(e.s); names != "" {
+		w, err := e.z.CreateHeader(&zip.FileHeader{Name: capture.EmptySourcesFile, Modified: e.last.UTC()})
+		if err != nil {
+			return err
+		}
+		if _, err := io.WriteString(w, names+"\n"); err != nil {
+			return err
+		}
+	}
 
-func (e *zipWriter) Close() error {
-	if err := e.comment(e.s.String()); err != nil {
+	if err := e.z.SetComment(comment[:min(len(comment), maxZipComment)]); err != nil {
 		return err
 	}
 	return e.z.Close()
 }
+
+func (e *zipWriter) Close() error { return e.end(e.s.String()) }
 
 // Cut begins the comment of the file with what is missing.
 func (e *zipWriter) Cut(missing int) error {
-	if err := e.comment(capture.CutOff(missing) + "; " + e.s.String()); err != nil {
-		return err
-	}
-	return e.z.Close()
+	return e.end(capture.CutOff(missing) + "; " + e.s.String())
 }

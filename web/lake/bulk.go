@@ -104,6 +104,11 @@ func (w *BulkWriter) commit() (*parquet.ConcurrentRowGroupWriter, error) {
 	return g.rows, err
 }
 
+// SetEmptySources sets About.EmptySources.
+func (w *BulkWriter) SetEmptySources(names string) {
+	w.file.SetKeyValueMetadata(emptySourcesKey, names)
+}
+
 // Close writes what is left, and the footer.
 func (w *BulkWriter) Close() (err error) {
 	if len(w.filling) > 0 {

@@ -131,8 +131,15 @@ func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, eac
 	return err
 }
 
-// ReadExport is ReadWith, and also returns what the file says is in it, or "".
-func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, each func(Row) error) (about string, err error) {
+// About is what a file says is in it. Both may be "".
+type About struct {
+	Text string
+	// EmptySources is a JSON array of the exported sources that have no row.
+	EmptySources string
+}
+
+// ReadExport is ReadWith, and also returns what the file says is in it.
+func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, each func(Row) error) (about About, err error) {
 	inLibrary := true
 	defer func() {
 		if !inLibrary {
@@ -146,7 +153,8 @@ func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, e
 	if err != nil {
 		return about, err
 	}
-	about, _ = f.Lookup(aboutKey)
+	about.Text, _ = f.Lookup(aboutKey)
+	about.EmptySources, _ = f.Lookup(emptySourcesKey)
 	columns, err := f.findColumns(o.Path)
 	if err != nil {
 		return about, err

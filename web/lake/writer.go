@@ -31,6 +31,8 @@ const (
 	maxSpare = 1024
 	// aboutKey names the metadata that says what is in a file.
 	aboutKey = "headerglass"
+	// emptySourcesKey names the metadata for About.EmptySources.
+	emptySourcesKey = "headerglass.empty_sources"
 )
 
 // Writer writes a file. It keeps a row group in memory; see Memory.
@@ -110,6 +112,12 @@ func (w *Writer) KeepMarks() { w.begin(true) }
 func (w *Writer) SetAbout(about string) {
 	w.begin(false)
 	w.file.SetKeyValueMetadata(aboutKey, about)
+}
+
+// SetEmptySources sets About.EmptySources.
+func (w *Writer) SetEmptySources(names string) {
+	w.begin(false)
+	w.file.SetKeyValueMetadata(emptySourcesKey, names)
 }
 
 // begin fixes the schema, unless it is fixed already.

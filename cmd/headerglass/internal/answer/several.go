@@ -16,19 +16,15 @@ import (
 func (r Reading) RunAll(ctx context.Context, queues []source.Queue, failed func(queue string, err error)) (sources.Coverage, error) {
 	shared := broker.NewSharedConnection()
 	defer shared.Close()
-	all, names := sources.Coverage{TotalKnown: true}, map[string]bool{}
+	all, names := sources.Coverage{TotalKnown: true}, SourceNames(queues)
 	var visitErr error
 	one := r
 	one.Visit = func(ctx context.Context, v sources.View) error {
 		visitErr = r.Visit(ctx, v)
 		return visitErr
 	}
-	for _, q := range queues {
-		one.Config, one.source = r.Config.ReadingWhole(q, shared), sources.Name(q.Name)
-		for n := 2; names[one.source]; n++ {
-			one.source = fmt.Sprintf("%s-%d", sources.Name(q.Name), n)
-		}
-		names[one.source] = true
+	for i, q := range queues {
+		one.Config, one.source = r.Config.ReadingWhole(q, shared), names[i]
 		covered, err := one.Run(ctx)
 		switch {
 		case errors.Is(visitErr, ErrEnough): // earlier queues may still have been left out
@@ -46,6 +42,20 @@ func (r Reading) RunAll(ctx context.Context, queues []source.Queue, failed func(
 		}
 	}
 	return all, nil
+}
+
+// SourceNames returns a distinct name for each queue, which its messages have as their source.
+func SourceNames(queues []source.Queue) (names []string) {
+	taken := map[string]bool{}
+	for _, q := range queues {
+		name := sources.Name(q.Name)
+		for n := 2; taken[name]; n++ {
+			name = fmt.Sprintf("%s-%d", sources.Name(q.Name), n)
+		}
+		taken[name] = true
+		names = append(names, name)
+	}
+	return names
 }
 
 func concernsEveryQueue(err error) bool {
