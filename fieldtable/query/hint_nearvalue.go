@@ -30,6 +30,8 @@ type nearValue struct {
 	test string
 	// anyCase is the regular expression of test, if it has one.
 	anyCase *regexp.Regexp
+	// respelled is set if it differs only in case, spacing, separators or escapes.
+	respelled bool
 }
 
 // observeText keeps the values of the likeliest slip.
@@ -104,14 +106,14 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 	return func(text string) (nearValue, bool) {
 		whole := exact && len(text) <= maxSampledBytes
 		if whole && (sameSpelling(sought, text) || sameNumber(sought, text) || sought == "["+text+"]") {
-			return nearValue{slip: slipSpelling, test: equalTo(text)}, true
+			return nearValue{slip: slipSpelling, test: equalTo(text), respelled: sameSpelling(sought, text)}, true
 		}
 		for _, p := range patterns {
 			if p.slashed && strings.Contains(text, "/") {
 				continue
 			}
 			if p.predicate.holds(&scratch, &datum{class: classText, bytes: []byte(text)}) == isYes {
-				near := nearValue{slip: p.slip, test: p.test}
+				near := nearValue{slip: p.slip, test: p.test, respelled: p.slip == slipSpelling}
 				if matches, ok := p.predicate.(*regularExpression); ok {
 					near.anyCase = matches.re
 				}
@@ -413,7 +415,8 @@ func nearPiece(like *likePattern, sought, text string) (nearValue, bool) {
 		}
 
 		words := text[starts[len(starts)-length]:at]
-		if !isTypo(sought, words) && !sameSpelling(strings.TrimFunc(sought, isGap), words) {
+		respelled := sameSpelling(strings.TrimFunc(sought, isGap), words)
+		if !respelled && !isTypo(sought, words) {
 			continue
 		}
 		pattern, escape := containingPattern([]byte(words))
@@ -422,7 +425,7 @@ func nearPiece(like *likePattern, sought, text string) (nearValue, bool) {
 		} else if !strings.HasSuffix(string(like.pattern.text), "%") && strings.HasSuffix(text, words) {
 			pattern = pattern[:len(pattern)-1]
 		}
-		return nearValue{slip: slipTypo, test: likeTest(pattern, escape)}, true
+		return nearValue{slip: slipTypo, test: likeTest(pattern, escape), respelled: respelled}, true
 	}
 	return nearValue{}, false
 }

@@ -23,30 +23,44 @@ type finding struct {
 	text string
 	// meant are positive filters to take the place of the term, the likeliest first.
 	meant []string
+	// correction takes its place if the mistake is a known one: see [Filter.WithoutKnownMistakes].
+	correction string
 }
 
-// valueNotes returns a note for each likely mistake in a literal. Every offer corrects the other mistakes as well,
-// because a filter that is half corrected still selects too many.
-func (s *ValueSample) valueNotes(none string) (notes []Note) {
-	var findings []finding
+// findings returns the likely mistakes in literals.
+func (s *ValueSample) findings(none string) (findings []finding) {
 	for _, c := range s.conditions {
 		for _, t := range c.terms {
 			if f, ok := s.judge(c, t, none); ok {
 				findings = append(findings, f)
 			}
 		}
+		if c.negatesEach() && c.mixed {
+			findings = append(findings, finding{in: c, meant: []string{""},
+				text: string(c.source.append(nil)) + " holds as soon as one element differs, even if another one matches."})
+		}
+	}
+	return findings
+}
+
+// bareNameNotes are for a name alone that was meant as a value, or as a test for true.
+func (s *ValueSample) bareNameNotes() (notes []Note) {
+	for _, c := range s.conditions {
 		if c.asValue != nil && c.asValue.held && !c.met {
 			notes = append(notes, s.loneValueNote(c))
 		}
 		if c.isBareName() && len(c.values) > 0 {
 			notes = append(notes, s.falseTextNote(c))
 		}
-		if c.negatesEach() && c.mixed {
-			findings = append(findings, finding{in: c, meant: []string{""},
-				text: string(c.source.append(nil)) + " holds as soon as one element differs, even if another one matches."})
-		}
 	}
+	return notes
+}
 
+// valueNotes returns a note for each likely mistake in a literal. Every offer corrects the other mistakes as well,
+// because a filter that is half corrected still selects too many.
+func (s *ValueSample) valueNotes(none string) []Note {
+	notes := s.bareNameNotes()
+	findings := s.findings(none)
 	for _, f := range findings[:min(len(findings), maxNotes)] {
 		note := Note{Text: f.text}
 		for _, meant := range f.meant[:min(len(f.meant), maxReadings)] {
@@ -115,18 +129,22 @@ func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm, none string) (f
 	case isBetween && isBelow(&between.high, &between.low) && !c.holdsVersions():
 		f.text = "No value is " + strings.TrimPrefix(t.filter, c.operand+" ") + ": the lower limit comes first."
 		f.meant = []string{string((&betweenBounds{low: between.high, high: between.low}).append(nil, c.operand))}
+		f.correction = f.meant[0]
 		return f, true
 	case (t.confusesSpellings() || (t.otherSpelling != "" && c.holdsVersions())) && !c.excludes() && !c.onlyNumbers:
 		number := string(t.literals[0].text)
 		f.text = number + " is compared as a number, so it also selects the text " + Text(t.otherSpelling) + " in " + c.operand + "."
 		f.meant = []string{c.operand + " = " + Text(number)}
+		f.correction = f.meant[0]
 		return f, true
 	case !t.never() || c.redacted:
 		return f, false
 	case t.anyCase != nil:
 		f.text = "CONTAINS, LIKE and MATCHES are case-sensitive, and spaces count."
+		f.correction = t.anyCase.filter
 		if like, isLike := t.test.(*likePattern); isEquality(t.test) || (isLike && len(like.pieces) == 1) {
 			f.text = t.filter + " compares the whole body, and not a part of it."
+			f.correction = c.operand + wholeInAnyCase(t.literals[0].text)
 		}
 		f.meant = []string{t.anyCase.filter}
 		return f, t.anyCase.held
@@ -181,21 +199,30 @@ func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
 	case t.mismatches[0].kind <= numbersAsText: // a bare number orders numbers and numeric texts alike
 		f.meant = meant[:1]
 	}
+	if len(f.meant) > 0 {
+		f.correction = f.meant[0]
+	}
 	return f, f.text != ""
 }
 
 func (s *ValueSample) judgeNear(c *sampledCondition, t *sampledTerm, none string) (f finding, ok bool) {
 	f = finding{in: c, term: t}
-	var shown []string
+	var shown, respelled []string
 	for _, near := range t.near {
-		if !s.asksFor(c.operand, near.text) {
-			shown = append(shown, sampledValue{text: near.text, isText: true}.String())
-			f.meant = append(f.meant, c.operand+near.test)
+		if s.asksFor(c.operand, near.text) {
+			continue
+		}
+
+		shown = append(shown, sampledValue{text: near.text, isText: true}.String())
+		f.meant = append(f.meant, c.operand+near.test)
+		if near.respelled {
+			respelled = append(respelled, c.operand+near.test)
 		}
 	}
 	if shown == nil {
 		return f, false
 	}
+	f.correction = anyOf(c.operand, respelled)
 
 	slices.Sort(shown)
 	slices.Sort(f.meant)
