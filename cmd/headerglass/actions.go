@@ -138,6 +138,7 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 			"so it would select other messages now; use headers, $message_id or $failure.time"}
 	case !f.All:
 		r.Filter = q.Filter
+		r.FilterText = f.Q
 	}
 	r.Dialect = q.Dialect
 	return f.act(ctx, std, r, func(cfg broker.Config, r action.Request) (action.Report, error) {
@@ -216,7 +217,7 @@ func (f *actionFlags) act(
 		if p.Count == 0 || f.DryRun {
 			return nil
 		}
-		if !f.Yes || p.Question != "" {
+		if !f.Yes || p.Question != "" || p.Mistaken > 0 {
 			if err := confirmPlan(ctx, std, p); err != nil {
 				return err
 			}
@@ -294,6 +295,9 @@ func printLines(w io.Writer, lines []string) {
 func confirmPlan(ctx context.Context, std stdio, p *action.Plan) error {
 	in, ok := std.in.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) { // #nosec G115 -- a file descriptor is small
+		if p.Mistaken > 0 {
+			return errors.New("there is no terminal to confirm on; correct the filter, or add --accept filter and --yes if it is right")
+		}
 		if p.Question != "" {
 			return usageError{"there is no terminal to confirm on; if it is the same broker, add --same-broker and --yes"}
 		}

@@ -80,7 +80,7 @@ func catchAllHoldsCopies(a *actingOn) {
 	a.expect("pay", "0 1")
 	a.expect("ship", "0 1 2")
 
-	a.act(exitOK, "redrive", "--queue|all.dlq|--q|x-death[0].queue = 'pay'")
+	a.act(exitOK, "redrive", "--queue|all.dlq|--q|x-death[0].queue = 'pay'|--accept|duplicates")
 	a.expect("pay", "0 1")
 }
 

@@ -102,6 +102,9 @@ func narrowPermissions(a *actingOn) {
 	a.act(exitFailed, "redrive", "--queue|dlq|--all|--dry-run"+narrow, "2 messages cannot go: the user lacks write permission on the default exchange")
 	name, _ := a.limitedUser("^$", `^amq\.default$`)
 	a.node.Do(a.t, http.MethodPut, "permissions/"+a.vhost+"/"+name, map[string]any{"configure": "^$", "write": `^amq\.default$`, "read": "^dlq$"})
+	if a.node.AtLeast(4, 3) { // it does not tell this user which queues exist
+		narrow += "|--accept|bcc"
+	}
 	a.act(exitOK, "redrive", "--queue|dlq|--all"+narrow, "the queue's name in BCC", "The better route", "loses the message", "2 messages redriven.")
 	a.act(exitOK, "move", "--queue|orders|--all|--to|q|--dry-run", "an exchange of its own")
 	a.expectOnly(map[string]int{"orders": 2})

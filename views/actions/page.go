@@ -96,6 +96,8 @@ type Job struct {
 	Deadline *DeadlineOffer
 	// Elsewhere is a new plan without the messages that have failed at another site.
 	Elsewhere Offer
+	// NeedsBCC says that the plan needs a tick for its route with BCC.
+	NeedsBCC bool
 
 	// Refusal says why the form of this page was just refused. Edited is that form, if its options differ from Asked.
 	Refusal string

@@ -62,11 +62,13 @@ type Request struct {
 	// Filter selects the messages; nil selects all. With Chosen it is only recorded.
 	Filter *query.Filter
 	Chosen *Chosen
+	// FilterText is Filter as it was typed, if that is known.
+	FilterText string
 	// Leave, if set, returns why a selected message is to stay in the queue, or "". That does not count as a failure. It also says
-	// that the queue was not named alone, so a redrive skips copies as RunAll does.
+	// that the queue was not named alone, so a redrive leaves what was moved into it.
 	Leave func(archive.Message) (why string)
-	// SkipSent makes a redrive leave the messages whose twins the journal has as redriven, moved or deleted from
-	// another queue, and not as restored.
+	// A redrive leaves the dead letters whose twins the journal has as redriven from another queue, and not as restored,
+	// unless Broker accepts duplicates. SkipSent leaves them even then, and also those with moved or deleted twins.
 	SkipSent bool
 	// Dialect reads the field tables for Filter and for a message's origin. Nil is lenient, the dialect of every
 	// broker that allows actions.
@@ -106,6 +108,7 @@ type Request struct {
 	// Set by a Desk:
 	listRules listRules
 	censor    *censor
+	onPage    bool
 }
 
 func (r *Request) openJournal() journal.Journal {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
@@ -83,18 +84,22 @@ type copyCheck struct {
 	here   *Record
 	passed map[journal.Fingerprint]int // entries of ledger.taken that this reading has dealt with
 	own    []journal.Fingerprint
+	// resends says that earlier actions do not count. One plan still sends each dead letter once.
+	resends bool
 }
 
-func (l *copyLedger) check(here *Record) *copyCheck {
+func (l *copyLedger) check(here *Record, acceptsDuplicates bool) *copyCheck {
 	if l == nil {
 		return nil
 	}
-	return &copyCheck{ledger: l, here: here, passed: map[journal.Fingerprint]int{}}
+	return &copyCheck{ledger: l, here: here, passed: map[journal.Fingerprint]int{}, resends: acceptsDuplicates && !l.skipSent}
 }
 
 // skip returns why a dead letter stays, or "" if this queue is to send it. failed is zero if it is unknown.
 func (c *copyCheck) skip(m archive.Message, sum journal.Fingerprint, failed time.Time) string {
-	c.ledger.readBackTo(failed)
+	if !c.resends {
+		c.ledger.readBackTo(failed)
+	}
 	sum = c.ledger.restored.firstPrint(c.here, m, sum)
 
 	for _, from := range c.ledger.taken[sum][c.passed[sum]:] {
@@ -119,10 +124,15 @@ func (c *copyCheck) reason(from *Record) string {
 	case from.Verb == Delete:
 		fate = fmt.Sprintf("was deleted from queue %q", from.Queue)
 	}
-	return fmt.Sprintf("it is the twin of a dead letter that %s; %s sends it too", fate, c.ledger.redriveAlone(c.here.Queue))
+
+	how := fmt.Sprintf("%s with --accept %s", c.ledger.redriveAlone(c.here.Queue), source.RiskDuplicates)
+	if from.Verb != Redrive {
+		how = c.ledger.redriveAlone(c.here.Queue)
+	}
+	return fmt.Sprintf("it is the twin of a dead letter that %s; %s sends it too", fate, how)
 }
 
-// redriveAlone names the action that skips nothing.
+// redriveAlone names the action that skips only the twins of redriven messages.
 func (l *copyLedger) redriveAlone(queue string) string {
 	if l.skipSent {
 		return fmt.Sprintf("a redrive of queue %q alone, without --skip-sent,", queue)

@@ -86,7 +86,7 @@ func TestCopyLedger_SkipsAsManyAsWereTaken(t *testing.T) {
 
 		m := bareDeadLetter(t, "dlx", time.Now())
 		for skipSent, want := range map[bool]int{true: test.skipSent, false: test.always} {
-			check := newCopyLedger(j, skipSent).check(&here)
+			check := newCopyLedger(j, skipSent).check(&here, false)
 			got := 0
 			for range 3 {
 				if check.skip(m, journal.FingerprintOf(m), time.Time{}) != "" {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // Desk runs the actions that are asked for on a page, one at a time on each queue, each in the background between its
@@ -108,6 +110,7 @@ func (d *Desk) listRulesOf(r *Request) listRules {
 
 func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (Report, error) {
 	r.Journal, r.ConfirmRest = d.Journal, true
+	r.onPage = true
 	progress, before := 0, 0 // what was dealt with in all, and before the current plan
 	r.Progress = func(done int) {
 		progress = done
@@ -121,7 +124,7 @@ func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (
 		}
 		d.update(func() { j.Stage = Planned })
 		select {
-		case <-j.confirmed:
+		case p.ticked = <-j.confirmed:
 			d.update(func() { p.trialWaived = j.Trial == 0 })
 			return nil
 		case <-ctx.Done():
@@ -171,12 +174,16 @@ func (d *Desk) Await(ctx context.Context, id string, timeout time.Duration, whil
 }
 
 // Confirm carries out a plan. For a delete, count must be its number of messages.
-func (d *Desk) Confirm(id, user string, count int) error { return d.confirm(id, user, count, true) }
+func (d *Desk) Confirm(id, user string, count int, accept ...source.Risk) error {
+	return d.confirm(id, user, count, true, accept)
+}
 
 // ConfirmWithoutTrial carries out the plan of a redrive at once.
-func (d *Desk) ConfirmWithoutTrial(id, user string) error { return d.confirm(id, user, 0, false) }
+func (d *Desk) ConfirmWithoutTrial(id, user string, accept ...source.Risk) error {
+	return d.confirm(id, user, 0, false, accept)
+}
 
-func (d *Desk) confirm(id, user string, count int, withTrial bool) error {
+func (d *Desk) confirm(id, user string, count int, withTrial bool, accept []source.Risk) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch j := d.find(id); {
@@ -188,12 +195,14 @@ func (d *Desk) confirm(id, user string, count int, withTrial bool) error {
 		return UsageError("a plan can be confirmed only by the user who made it")
 	case j.Verb == Delete && count != j.Count:
 		return UsageError("to delete the messages, type their number")
+	case j.NeedsBCC && !slices.Contains(accept, source.RiskBCC):
+		return UsageError("nothing was sent, because " + uncheckedKey + "; tick the box to accept that, or in the API add accept=bcc")
 	default:
 		if !withTrial {
 			j.Trial = 0
 		}
 		j.Stage = Running
-		j.confirmed <- struct{}{}
+		j.confirmed <- accept
 		return nil
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -101,7 +100,7 @@ func (p *preparer) whyInherited(ctx context.Context, m archive.Message, t *trail
 	if doubt == "" {
 		return p.whyUnlikeOriginals(ctx, t, at, now)
 	}
-	if p.acceptsInheritedOrigin() {
+	if p.accepts(source.RiskInheritedOrigin) {
 		return ""
 	}
 	return mayHaveInherited(target, doubt)
@@ -110,7 +109,7 @@ func (p *preparer) whyInherited(ctx context.Context, m archive.Message, t *trail
 // whyUnlikeOriginals is for a message whose body or id the journal has, and whose parking raises no doubt. That does not
 // prove a second failure: a service can pass the id on with the headers, and two services can park in the same way.
 func (p *preparer) whyUnlikeOriginals(ctx context.Context, t *trail, at parking, now failureDescription) string {
-	if p.acceptsInheritedOrigin() {
+	if p.accepts(source.RiskInheritedOrigin) {
 		return ""
 	}
 
@@ -174,17 +173,12 @@ func (p *preparer) doubtOfUnknownMessage(ctx context.Context, t *trail, at parki
 
 // markUnproven leaves the decision to refuseUnprovenOrigins.
 func (p *preparer) markUnproven(t *trail, at parking) {
-	t.originUnproven = at.queue == p.Queue && !p.acceptsInheritedOrigin()
+	t.originUnproven = at.queue == p.Queue && !p.accepts(source.RiskInheritedOrigin)
 }
 
 func mayHaveInherited(target, doubt string) string {
 	return fmt.Sprintf("it may have inherited the headers of a message that was redriven to queue %q: %s%s; "+
 		"or --accept %s sends it to that queue", target, doubt, needsTarget, source.RiskInheritedOrigin)
-}
-
-func (p *preparer) acceptsInheritedOrigin() bool {
-	b, ok := p.broker.(capability.RiskAccepter)
-	return ok && b.Accepts(source.RiskInheritedOrigin)
 }
 
 // otherService returns a queue other than the target after which a new part of a parking is named, or "".

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
@@ -63,6 +64,8 @@ type Job struct {
 	OthersOffered bool
 	// Elsewhere is set if the first plan can be made again without the messages that have failed at another site.
 	Elsewhere actionplan.Elsewhere
+	// NeedsBCC says that the plan can be confirmed only together with source.RiskBCC.
+	NeedsBCC bool
 }
 
 type job struct {
@@ -71,7 +74,7 @@ type job struct {
 	userName  string
 	anonymous bool
 	replaced  bool
-	confirmed chan struct{}
+	confirmed chan []source.Risk // what is accepted
 	stop      context.CancelFunc
 	listRules listRules
 	censor    *censor
@@ -79,7 +82,7 @@ type job struct {
 }
 
 func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
-	j := &job{user: r.User, userName: r.UserName, anonymous: r.Anonymous, confirmed: make(chan struct{}, 1), stop: stop, censor: r.censor}
+	j := &job{user: r.User, userName: r.UserName, anonymous: r.Anonymous, confirmed: make(chan []source.Risk, 1), stop: stop, censor: r.censor}
 	j.listRules = r.listRules
 	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning, Asked: r.Asked}
 	for _, part := range parts {
@@ -97,6 +100,7 @@ func (j *job) show(p *Plan) {
 	j.Plan = j.censor.lines(p.Lines...)
 	j.Count = p.Count
 	j.Done = 0
+	j.NeedsBCC = p.needsBCC
 	j.Trial = p.Trial
 	j.TrialResult = string(p.trialResult)
 	if j.Tried > 0 {

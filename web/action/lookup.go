@@ -2,7 +2,9 @@ package action
 
 import (
 	"context"
+	"slices"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
 	"github.com/headerglass/headerglass/web/internal/routing"
@@ -19,6 +21,16 @@ type lookup struct {
 	depths   map[string]Depth
 	settings map[string]DeadLettering
 	bindings freshBindings
+
+	// asksForBCC is set while a page plans, and ticked has what its user has accepted with the confirmation.
+	asksForBCC bool
+	ticked     []source.Risk
+}
+
+// accepts reports whether the user has accepted a risk, with a flag or on the page.
+func (l *lookup) accepts(risk source.Risk) bool {
+	b, ok := l.broker.(capability.RiskAccepter)
+	return (ok && b.Accepts(risk)) || slices.Contains(l.ticked, risk)
 }
 
 func (l *lookup) use(b Broker) {

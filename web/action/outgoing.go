@@ -62,7 +62,7 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 		}
 		return out, ""
 	case Restore:
-		out.keyIsOrigin = slices.Contains(p.trailOf(m).queues(), out.key) && out.key != ""
+		out.keyIsOrigin = p.keyIsOrigin(m)
 	case Move:
 		out.trail = p.trailOf(m)
 		out.key = out.trail.behindQueueName(out.key, p.Queue)
@@ -99,6 +99,12 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 		out.warnOfHeadersBesidesText(p.Verb)
 	}
 	return out, reason
+}
+
+// keyIsOrigin reports whether a message's routing key is the name of a queue that it has failed in.
+func (p *preparer) keyIsOrigin(m archive.Message) bool {
+	key := string(m.RoutingKey())
+	return key != "" && slices.Contains(p.trailOf(m).queues(), key)
 }
 
 func (s sender) mayNotSend(header []byte) bool {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
@@ -29,6 +30,12 @@ type Plan struct {
 	// Question, if not empty, is a doubt that a general consent does not cover. It is the last of Lines too.
 	Question string
 
+	// Mistaken is how many of the messages the filter would leave out if its known mistakes were corrected. A general
+	// consent does not cover those either.
+	Mistaken int
+
+	needsBCC    bool                   // only on a page
+	ticked      []source.Risk          // with the confirmation
 	trialWaived bool                   // by whoever has confirmed it
 	trialResult actionplan.TrialResult // in the question about the rest
 	elsewhere   actionplan.Elsewhere
@@ -66,6 +73,9 @@ func (r *run) describe() *Plan {
 	if r.trial != nil {
 		p.Trial = r.trial.size
 		p.say(r.trial.describe())
+	}
+	if p.Mistaken > 0 {
+		p.say(fmt.Sprintf("The filter seems to have a mistake: corrected, it would leave out %d of the %s.", p.Mistaken, plural.Of(p.Count, "planned message")))
 	}
 	if p.Question != "" && p.Count > 0 {
 		p.say(p.Question)
@@ -107,6 +117,8 @@ func (p *Plan) add(q *queuePlan) {
 	p.Targets = appendNew(p.Targets, q.Targets()...)
 	p.Rows = append(p.Rows, q.rows[:min(len(q.rows), shownRows-len(p.Rows))]...)
 	p.Question = cmp.Or(p.Question, q.question)
+	p.Mistaken += q.mistaken
+	p.needsBCC = p.needsBCC || q.needsBCC()
 }
 
 // say adds a sentence about the whole plan.

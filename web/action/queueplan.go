@@ -23,6 +23,7 @@ type queuePlan struct {
 	rows    []archive.Message // see Plan.Rows
 
 	question  string // see Plan.Question
+	mistaken  int    // see Plan.Mistaken
 	readyOnly bool   // see Report.ReadyOnly
 }
 
@@ -72,6 +73,8 @@ type target struct {
 	expiring bool
 	// routes are shared by the messages with the same address.
 	routes map[address]*chosenRoute
+	// furtherKeys are those of the messages whose address has manyKeys.
+	furtherKeys []string
 	// deadLetterKeySeen is set if a message shows that the queue dead-letters with a key of its own.
 	deadLetterKeySeen bool
 }
@@ -98,13 +101,7 @@ func (p *queuePlan) add(it *item, out *outgoing) *target {
 	if out.key == t.queue {
 		a.exchange = ""
 	}
-	if t.routes[a] == nil && len(t.routes) >= maxKeys && out.key != t.queue {
-		a = address{manyKeys: true, keyRecorded: out.keyRecorded, needs: out.needs}
-	}
-	if t.routes[a] == nil {
-		t.routes[a] = new(chosenRoute)
-	}
-	it.route, t.items = t.routes[a], append(t.items, it)
+	it.route, t.items = t.routeFor(a), append(t.items, it)
 	it.originUnproven = out.trail != nil && out.trail.originUnproven
 	p.noteCause(it, out.trail)
 	for _, change := range out.changes {
@@ -114,6 +111,18 @@ func (p *queuePlan) add(it *item, out *outgoing) *target {
 		p.Changes[change]++
 	}
 	return t
+}
+
+// routeFor returns the route that the messages with an address share.
+func (t *target) routeFor(a address) *chosenRoute {
+	if t.routes[a] == nil && len(t.routes) >= maxKeys && a.key != t.queue {
+		t.furtherKeys = append(t.furtherKeys, a.key)
+		a = address{manyKeys: true, keyRecorded: a.keyRecorded, needs: a.needs}
+	}
+	if t.routes[a] == nil {
+		t.routes[a] = new(chosenRoute)
+	}
+	return t.routes[a]
 }
 
 // named returns the names of the planned messages for which is reports true.

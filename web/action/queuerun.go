@@ -38,7 +38,7 @@ func newQueueRun(r Request, part Part, shared *common) *queueRun {
 	}
 
 	q := &queueRun{common: shared, part: part}
-	q.preparer = &preparer{Request: &r, lookup: &lookup{}}
+	q.preparer = &preparer{Request: &r, lookup: &lookup{asksForBCC: r.onPage}}
 	q.outcome.Label = part.Name
 	return q
 }

@@ -73,6 +73,8 @@ type chosenRoute struct {
 	refusal       string // why there is none
 	warning       string
 	harmless      bool // the warning is only a remark: the route can neither lose a message nor deliver one elsewhere
+	// unchecked is set if a queue named like the key may get the message too, and needsConsent if a page has to ask about that.
+	unchecked, needsConsent bool
 }
 
 // answer is a fact that may be unknown.
@@ -150,7 +152,7 @@ func routeWithBCC(f routeFacts) chosenRoute {
 	if !f.deadLetterKey() {
 		risks += " If a message is dead-lettered again, it also reaches the bindings that match the queue's name."
 	}
-	if f.queueLikeKey() == unknown {
+	if r.unchecked = f.queueLikeKey() == unknown; r.unchecked {
 		risks += " If a queue is named like a routing key, which could not be checked, that queue gets the message too."
 	}
 
@@ -159,10 +161,11 @@ func routeWithBCC(f routeFacts) chosenRoute {
 	return r
 }
 
-// chooseRoutes sets the route of each message of a target, and takes out those that have none.
-func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err error) {
+// routeFacts returns the facts that are the same for every address. failure returns the error of a check of permissions.
+func (l *lookup) routeFacts(ctx context.Context, p *queuePlan, t *target) (facts routeFacts, failure func() error) {
+	var err error
 	permissions := map[bool]string{}
-	facts := routeFacts{
+	facts = routeFacts{
 		source:        p.source(),
 		target:        t.queue,
 		restoring:     p.Verb == Restore,
@@ -178,6 +181,12 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err
 			return permissions[own]
 		},
 	}
+	return facts, func() error { return err }
+}
+
+// chooseRoutes sets the route of each message of a target, and takes out those that have none.
+func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) error {
+	facts, failure := l.routeFacts(ctx, p, t)
 
 	// Our exchange takes any number of keys without a check for each.
 	checksKeys := len(t.routes) <= maxKeys || facts.missing(true) != ""
@@ -190,9 +199,10 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err
 			alone, copied := l.leadsOnlyTo(ctx, a, t.queue)
 			return alone && l.mayPublish(ctx, a), copied
 		}
-		facts.queueLikeKey = func() answer { return l.queueLikeKey(ctx, a) }
+		facts.queueLikeKey = func() answer { return l.queueLikeKey(ctx, t, a) }
 
 		*r = chooseRoute(facts)
+		l.refuseUnchecked(r, t)
 		if r.kind == byExchange && p.Verb == Redrive {
 			r.copied = l.ownExchangeCopied(ctx, t.queue)
 		}
@@ -200,14 +210,23 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err
 	}
 
 	p.refuse(t, func(it *item) string { return it.route.refusal })
-	return err
+	return failure()
 }
 
-func (l *lookup) queueLikeKey(ctx context.Context, a address) answer {
+// isDirectReplyTo reports whether a key names no queue, but a consumer to which the default exchange delivers.
+func isDirectReplyTo(key string) bool { return strings.HasPrefix(key, "amq.rabbitmq.reply-to") }
+
+func (l *lookup) queueLikeKey(ctx context.Context, t *target, a address) answer {
 	switch {
-	case a.manyKeys:
-		return unknown
-	case strings.HasPrefix(a.key, "amq.rabbitmq.reply-to"): // no queue, but the default exchange delivers to it
+	case a.manyKeys: // only the management API's list of queues can rule them all out
+		model := l.model(ctx)
+		for _, key := range t.furtherKeys {
+			if _, listed := model.Queue(key); listed != no || isDirectReplyTo(key) {
+				return unknown
+			}
+		}
+		return no
+	case isDirectReplyTo(a.key):
 		return yes
 	}
 

@@ -27,7 +27,7 @@ type common struct {
 	budget     limitBudget
 	sites      *siteCheck
 	promised   promisedRoom
-	copies     *copyLedger // nil: copies are sent too
+	copies     *copyLedger // nil unless it is a redrive
 	heldQueues int
 	dropped    bool // a requeue has cost messages their last delivery
 	misrouted  bool // a changed binding may have affected messages
@@ -58,7 +58,7 @@ func newRun(request Request, parts []Part, planID string) *run {
 		r.budget.queues = append(r.budget.queues, part.Name)
 	}
 
-	if r.Verb == Redrive && (planID != "" || r.queues[0].Leave != nil || r.SkipSent) {
+	if r.Verb == Redrive {
 		r.copies = newCopyLedger(r.journal, r.SkipSent)
 	}
 	return r
@@ -73,6 +73,10 @@ func (r *run) do(ctx context.Context) (Report, error) {
 		err = r.confirm(ctx, plan)
 		if plan.trialWaived {
 			r.trial = nil
+		}
+		for _, q := range r.queues { // a route that is chosen from now on has only this consent
+			q.asksForBCC = false
+			q.ticked = plan.ticked
 		}
 	}
 	if err == nil && !r.DryRun {

@@ -34,6 +34,7 @@ type selector struct {
 	chosen    []chosenItem
 	copies    *copyCheck
 	moved     func() movedAside // read at the first delivery, when the broker has told its name
+	restore   *restoreForecast  // of a delete
 	hinter    *sources.Hinter
 	pastLimit int // matches that were read after the limit was reached
 }
@@ -45,11 +46,13 @@ type chosenItem struct {
 
 func newSelector(ctx context.Context, q *queueRun) *selector {
 	s := &selector{q: q, forecast: forecast{q: q}, plan: newPlan(q.Verb, &q.record)}
-	s.copies = q.copies.check(&q.record)
+	s.copies = q.copies.check(&q.record, q.accepts(source.RiskDuplicates))
+	s.restore = newRestoreForecast(q.Queue)
 	s.moved = sync.OnceValue(func() movedAside { return readMovedAside(q.copies.journal, q.copies.moves, &q.record) })
 	s.batch = newBatch(q)
 	s.rows = newRowKeeper(q.listRules, q.Queue)
 	s.hinter = sources.NewHinter(sources.Query{Filter: q.Filter, Dialect: q.Dialect})
+	s.hinter.SetWritten(q.FilterText)
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
 		q.Chosen.reset()
@@ -112,6 +115,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.rows.keep(m, it, to)
 	if s.q.Verb == Delete {
 		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, framework.Route{})
+		s.restore.add(s.q.preparer, m)
 	} else if len(s.plan.targets[0].items) == 1 {
 		s.q.prepareToSend(ctx)
 	}
@@ -202,16 +206,21 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*queuePlan, 
 	s.refuseAmbiguous()
 	s.batch.refuseBlocked(p)
 	p.checkFrames(read.FrameMax)
-	if q.Verb != Delete {
-		if err := q.checkTargets(ctx, p, q.promised); err != nil {
-			return nil, err
-		}
+	if q.Verb == Delete {
+		p.Warnings = append(p.Warnings, s.restore.warnings(ctx, q.lookup)...)
+	} else if err := q.checkTargets(ctx, p, q.promised); err != nil {
+		return nil, err
 	}
 	s.copies.commit()
 	s.addNotes(read)
 	p.complete()
 	p.rows = s.rows.first()
 	p.Warnings = append(p.Warnings, s.batch.warnings(read, p.Count)...)
+
+	var err error
+	if p.mistaken, err = s.countMistaken(); err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/web/action"
 )
@@ -25,12 +26,16 @@ func confirm(desk *action.Desk, job *action.Job, user string, form url.Values) e
 		}
 	}
 
+	var accept []source.Risk
+	for _, name := range form["accept"] {
+		accept = append(accept, source.Risk(name))
+	}
 	if form.Get("do") == "confirm-all" {
-		return desk.ConfirmWithoutTrial(job.ID, user)
+		return desk.ConfirmWithoutTrial(job.ID, user, accept...)
 	}
 
 	count := typedCount(form.Get("count"))
-	err := desk.Confirm(job.ID, user, count)
+	err := desk.Confirm(job.ID, user, count, accept...)
 	if refusal, ok := errors.AsType[action.UsageError](err); ok && job.Verb == action.Delete && count != job.Count {
 		return "nothing was deleted, because the count is wrong; " + refusal
 	}

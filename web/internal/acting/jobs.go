@@ -21,8 +21,8 @@ func DescribeJob(j *action.Job) actions.Job {
 
 	return actions.Job{
 		ID: j.ID, Verb: string(j.Verb), Stage: string(j.Stage), Asked: j.Asked, Offer: offer, Deadline: deadlineOffer(j),
-		Elsewhere: elsewhereOffer(j),
-		Plan:      j.Plan, Summary: j.Summary, Report: j.Report.Lines,
+		Elsewhere: elsewhereOffer(j), NeedsBCC: j.NeedsBCC,
+		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines,
 		Total: j.Total, Count: j.Count, Done: j.Done, Sent: j.Report.Done,
 		From: j.From, Brokers: j.Brokers, Targets: j.Targets,
 		Trial: j.Trial, Tried: j.Tried, CameBack: j.CameBack, Undecided: j.TrialResult == string(actionplan.CannotTell),

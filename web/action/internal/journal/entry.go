@@ -105,6 +105,9 @@ func (e *Entry) AddOriginal(m archive.Message, target string, o *Original) error
 	return journalError(err)
 }
 
+// Flush lets ReadOriginal read a staged entry.
+func (e *Entry) Flush() error { return journalError(e.writer.Flush()) }
+
 // ReadOriginal returns a message under the number that it had in its queue. It checks the fingerprint, so
 // that a damaged journal publishes nothing.
 func (e *Entry) ReadOriginal(o *Original, into *sources.Batch) (m archive.Message, err error) {

@@ -82,7 +82,7 @@ func (j Journal) Stage() (*Entry, error) {
 	}
 	e := &Entry{Journal: j, path: filepath.Join(j.dir, stagingPrefix+id), unlock: unlock, staged: true}
 	if err = j.disk.MkdirAll(e.path); err == nil {
-		e.originals, err = j.disk.OpenFile(filepath.Join(e.path, OriginalsFile), os.O_CREATE|os.O_EXCL|os.O_WRONLY)
+		e.originals, err = j.disk.OpenFile(filepath.Join(e.path, OriginalsFile), os.O_CREATE|os.O_EXCL|os.O_RDWR)
 	}
 	if err != nil {
 		e.Close()
