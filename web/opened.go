@@ -219,6 +219,7 @@ func (s *Server) factsOf(from sources.View, m archive.Message) facts.Message {
 		v.HeadersOffset = h.HeaderTableOffset()
 	}
 	v.Removed, v.BodyRedacted = m.Removed(), m.BodyRedacted()
+	v.BodyEdited = m.BodyValuesRedacted()
 	v.Properties, v.PropertiesErr = properties(h)
 	return v
 }

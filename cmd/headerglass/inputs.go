@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -15,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
@@ -70,8 +72,21 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 		sup.Close()
 		remove()
 	}
-	if err = load(ctx, sup, paths, pipe, log); err == nil {
-		if set, err = sources.NewPrivate(sup.Sources(), uint64(max(f.BodyLimit, 0))); err != nil {
+	err = load(ctx, sup, paths, pipe, log)
+	list := sup.Sources()
+
+	// A history's files cannot be read through a redaction that they were not stored with.
+	if redaction := cfg.Redact; errors.Is(err, history.ErrUnredacted) && !slices.Contains(paths, "-") {
+		sup.Close()
+		cfg.Redact = nil
+		sup = supervisor.New(cfg)
+		if err = load(ctx, sup, paths, pipe, log); err == nil {
+			list, err = f.redactedCopies(ctx, sup.Sources(), redaction)
+		}
+	}
+
+	if err == nil {
+		if set, err = sources.NewPrivate(list, uint64(max(f.BodyLimit, 0))); err != nil {
 			err = usageError{err.Error()}
 		}
 	}
@@ -80,6 +95,38 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 		return nil, nil, err
 	}
 	return set, end, nil
+}
+
+// redactedCopies returns the sources with their messages redacted, in memory.
+func (f *inputFlags) redactedCopies(ctx context.Context, list []sources.Source, r *archive.Redaction) ([]sources.Source, error) {
+	for i, from := range list {
+		set, err := sources.NewPrivate(list[i:i+1], uint64(max(f.BodyLimit, 0)))
+		if err != nil {
+			return nil, err
+		}
+
+		to := archive.New(archive.Config{MaxBytes: int64(f.Memory), BodyLimit: int(f.BodyLimit), Redact: r, Origin: *from.Archive.Origin()})
+		w := to.Writer()
+		view := set.View()
+		err = view.EachStored(ctx, sources.Query{}, func(m archive.Message) error {
+			m = view.Copy(m)
+			d := m.Delivery()
+			w.StartAt(m.Seq())
+			w.BeginRedacted(&d, m.Received(), m.Redactions())
+			w.Body(m.Body())
+			w.Commit()
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		if to.Snapshot().Len() < from.Archive.Snapshot().Len() {
+			return nil, fmt.Errorf("%s was stored without the patterns of HEADERGLASS_REDACT, and its redacted copy does not fit "+
+				"into --memory %s: raise that, or unset the variable", from.Name, f.Memory)
+		}
+		list[i].Archive, list[i].Bodies = to, nil
+	}
+	return list, nil
 }
 
 func load(ctx context.Context, sup *supervisor.Supervisor, paths []string, stdin io.ReadCloser, log *slog.Logger) error {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/repeats"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -18,6 +19,12 @@ type Span struct{ From, To int }
 // BodySpan returns the Span that stands for the whole body among those given to
 // [Writer.BeginRedacted].
 func BodySpan() Span { return Span{-1, -1} }
+
+// BodyValuesSpan returns the Span that stands for values in the body, wherever they are.
+func BodyValuesSpan() Span { return Span{-2, -2} }
+
+// bodyValuesMark begins the spans of a record whose body has overwritten values. It reads as an empty span.
+const bodyValuesMark = "\x00\x00"
 
 // blanker finds what a Redaction removes from content headers. It belongs to the writer and keeps
 // its memory for the next message.
@@ -40,13 +47,20 @@ type blanker struct {
 	// entries.
 	known map[string]bool
 
-	fills   []blankFill // what to overwrite
-	removed []Span      // what to report as removed
+	rules            repeats.Rules
+	traced           bool // the table is that of a record of the firehose
+	tracedProperties fieldtable.Table
+
+	fills      []blankFill    // what to overwrite
+	edits      []repeats.Edit // the same, in JSON text
+	removed    []Span         // what to report as removed
+	uneditable bool           // a wrapper in a header is removed whole
 }
 
 type blankFill struct {
 	Span
-	octet byte
+	octet  byte
+	repeat bool // no pattern names the value
 }
 
 const knownNames = 4096
@@ -56,6 +70,9 @@ func (b *blanker) hits(name []byte) bool {
 	hit, ok := b.known[string(name)]
 	if !ok {
 		hit = b.header(name)
+		if len(name) > maxName { // a member of JSON
+			return hit
+		}
 		if len(b.known) >= knownNames {
 			clear(b.known)
 		}
@@ -81,6 +98,7 @@ func newBlanker(r *Redaction, d *fieldtable.Dialect, all []*fieldtable.Dialect) 
 		return nil
 	}
 	b := &blanker{Redaction: r, dialect: d, known: make(map[string]bool)}
+	b.rules = repeats.Rules{Header: b.hits, Properties: r.properties}
 	for tag := range b.contested {
 		for _, rival := range d.Rivals(byte(tag), all) {
 			i := slices.Index(b.others, rival)
@@ -98,6 +116,7 @@ func newBlanker(r *Redaction, d *fieldtable.Dialect, all []*fieldtable.Dialect) 
 // in order and without overlaps.
 func (b *blanker) find(payload []byte) {
 	b.fills, b.removed = b.fills[:0], b.removed[:0]
+	b.edits, b.uneditable = b.edits[:0], false
 	h := wire.ViewContentHeader(payload)
 	for p, err := range h.All() {
 		if err != nil {
@@ -112,7 +131,7 @@ func (b *blanker) find(payload []byte) {
 			b.remove(Span{p.End - len(p.Raw), p.End}, octet)
 		}
 	}
-	if table, ok := h.HeaderTable(); ok && len(b.headers) > 0 {
+	if table, ok := h.HeaderTable(); ok {
 		b.table(table, h.HeaderTableOffset())
 	}
 	slices.SortFunc(b.removed, func(a, c Span) int { return cmp.Compare(a.From, c.From) })
@@ -140,13 +159,17 @@ func (b *blanker) unnamed(damage error, end int) {
 // table looks for headers in the table that begins at offset base of the payload.
 func (b *blanker) table(encoded []byte, base int) {
 	b.encoded, b.base, b.reading, b.disputed = encoded, base, b.dialect, 0
-	defer func() { b.encoded = nil }()
+	defer func() { b.encoded, b.tracedProperties = nil, fieldtable.Table{} }()
+	byName := len(b.headers) > 0 // otherwise damage hides no header that is to be removed
 	t := fieldtable.View(encoded, b.dialect)
 	if n, ok := t.DeclaredLen(); !ok || uint64(n)+4 > uint64(len(encoded)) {
-		b.remove(Span{base + min(4, len(encoded)), base + len(encoded)}, '*')
+		if byName {
+			b.remove(Span{base + min(4, len(encoded)), base + len(encoded)}, '*')
+		}
 		return
 	}
-	b.walk(t.Scan(), len(encoded), walkMode{named: true, top: true, certain: true})
+	b.tracedProperties, b.traced = tracedProperties(t)
+	b.walk(t.Scan(), len(encoded), walkMode{named: true, top: true, certain: byName})
 	for walked := uint64(0); b.disputed&^walked != 0; { // the other readings may meet other tags
 		i := bits.TrailingZeros64(b.disputed &^ walked)
 		walked |= 1 << i
@@ -161,12 +184,14 @@ type walkMode struct {
 	top     bool // the header table itself
 	all     bool // everything: a name around it asked for it
 	certain bool // what cannot be read: no other reading is any likelier
+
+	repeats repeatMode
 }
 
 // walk looks through a table or an array that ends at offset end of the outermost table. Its
 // recursion is bounded because fieldtable takes nesting beyond MaxDepth for damage.
 func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
-	for s.Next() {
+	for index := 0; s.Next(); index++ {
 		v, name := s.Value(), s.Name()
 		b.disputed |= b.contested[v.Tag()]
 		hit := mode.all || mode.named && b.hits(name) && !(mode.top && b.keepsOffset(name, v))
@@ -179,7 +204,7 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 			if hit && !mode.all && payload.From < payload.To {
 				b.removed = append(b.removed, payload)
 			}
-			inner := walkMode{all: hit, certain: mode.certain}
+			inner := walkMode{all: hit, certain: mode.certain, repeats: b.repeatsBelow(name, mode)}
 			if t, ok := v.Table(); ok {
 				inner.named = true
 				b.walk(t.Scan(), v.End(), inner)
@@ -189,10 +214,18 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 		case fieldtable.KindLongStr, fieldtable.KindShortStr:
 			if hit || b.hitsDeathsAsText(name) {
 				b.remove(payload, '*')
+			} else if b.isRepeat(name, v, index, mode) {
+				b.removeRepeat(payload, '*')
+			} else {
+				b.searchText(name, v.Raw(), payload)
 			}
 		default:
 			if hit {
 				b.remove(payload, 0)
+			} else if b.isRepeat(name, v, index, mode) {
+				b.removeRepeat(payload, 0)
+			} else if text, ok := v.Bytes(); ok {
+				b.searchText(name, text, payload)
 			}
 		}
 	}
@@ -226,17 +259,27 @@ func (b *blanker) remove(s Span, octet byte) {
 	}
 }
 
-func (b *blanker) fill(s Span, octet byte) { b.fills = append(b.fills, blankFill{s, octet}) }
+func (b *blanker) fill(s Span, octet byte) {
+	b.fills = append(b.fills, blankFill{Span: s, octet: octet})
+}
 
 // apply overwrites what find has found, in a copy of the same payload.
 func (b *blanker) apply(payload []byte) {
-	for _, f := range b.fills {
-		for i := f.From; i < f.To; i++ {
-			payload[i] = f.octet
-		}
+	for _, e := range b.edits {
+		e.Apply(payload)
 	}
-	if cap(b.fills) > keepScratch {
+	for _, f := range b.fills {
+		f.apply(payload)
+	}
+	if cap(b.fills)+cap(b.edits) > keepScratch {
 		b.fills, b.removed = nil, nil
+		b.edits = nil
+	}
+}
+
+func (f blankFill) apply(payload []byte) {
+	for i := f.From; i < f.To; i++ {
+		payload[i] = f.octet
 	}
 }
 
@@ -278,7 +321,7 @@ func readSpans(b []byte) iter.Seq[Span] {
 			}
 			from := at + int(skip)
 			at = from + int(size)
-			if !yield(Span{from, at}) {
+			if size > 0 && !yield(Span{from, at}) {
 				return
 			}
 			b = b[n+m:]

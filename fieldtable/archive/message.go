@@ -23,7 +23,7 @@ import (
 //	places         only with recordPlaced, see appendPlaces
 //	header size    uint32  only with recordHeaderCut
 //	size of spans  uint32  only with recordRedacted
-//	spans          what was removed from the content header payload, see appendSpans
+//	spans          what was removed from the content header payload, see appendSpans and bodyValuesMark
 //	consumer tag, exchange, routing key, content header payload
 //	body           to the end of the record
 const (
@@ -172,6 +172,15 @@ func (m Message) Redacted() bool {
 // BodyRedacted reports whether redaction removed the body. Body is empty then, and BodySize is not.
 func (m Message) BodyRedacted() bool { return m.rec != nil && m.rec[recFlags]&recordBodyRedacted != 0 }
 
+// BodyValuesRedacted reports whether redaction has overwritten values in the body, which repeated headers or properties.
+func (m Message) BodyValuesRedacted() bool {
+	if !m.Redacted() {
+		return false
+	}
+	start, size := m.spans()
+	return bytes.HasPrefix(m.rec[start:start+size], []byte(bodyValuesMark))
+}
+
 // Removed returns the octets of the content header payload that Config.Redact removed, in order;
 // nil where there are none. Of a nested table it covers everything in it, though types and lengths
 // there are as they came.
@@ -188,6 +197,9 @@ func (m Message) Redactions() []Span {
 	spans := m.Removed()
 	if m.BodyRedacted() {
 		spans = append(spans, BodySpan())
+	}
+	if m.BodyValuesRedacted() {
+		spans = append(spans, BodyValuesSpan())
 	}
 	return spans
 }
@@ -216,13 +228,17 @@ func (m Message) RemovedWithin(from, to int) bool {
 }
 
 // ValueRemoved reports whether some of the payload of v, a value of the message's header table, was
-// removed.
+// removed. JSON text that has only lost values inside it can still be read, and does not count.
 func (m Message) ValueRemoved(v *fieldtable.Value) bool {
 	if !m.Redacted() {
 		return false
 	}
 	table := m.Header().HeaderTableOffset()
-	return m.RemovedWithin(table+v.End()-len(v.Raw()), table+v.End())
+	from := table + v.End() - len(v.Raw())
+	if StaysJSON(v) {
+		return m.RemovedWithin(from, from+1)
+	}
+	return m.RemovedWithin(from, table+v.End())
 }
 
 // HeaderTable is the headers property: a field table with its length octets. See

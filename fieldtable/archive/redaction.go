@@ -19,6 +19,8 @@ import (
 // its structure and every offset. Where damage makes the rest of a table, or of the content header,
 // unreadable, no name in it can be told, so that rest is removed too. Routing keys and the names of
 // headers are not touched. With the pattern $body, no part of the body is stored; its size stays.
+//
+// A value is also removed where the message repeats it, in a header or in the body: see repeated.go.
 type Redaction struct {
 	headers    []glob
 	properties []string

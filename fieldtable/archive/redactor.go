@@ -33,6 +33,38 @@ func (r *Redactor) Redact(payload []byte) []Span {
 	return removed
 }
 
+// RedactBody overwrites the values that a body repeats. d must not be redacted yet, and body may be only the beginning.
+// The result has [BodyValuesSpan] if there were any. It has [BodySpan] if the body is a wrapper that cannot be edited,
+// as when it is compressed: the caller must then drop it.
+func (r *Redactor) RedactBody(d *wire.Delivery, body []byte) []Span {
+	if r.blanker == nil || !r.blanker.editsBodies() {
+		return nil
+	}
+	return r.blanker.redactBody(d, body)
+}
+
+// LosesWrapper reports whether redaction removes a whole wrapper from a message, and so more than the patterns ask for.
+func (r *Redactor) LosesWrapper(d *wire.Delivery, body []byte) bool {
+	return r.blanker != nil && r.blanker.losesWrapper(d, body)
+}
+
+// KeepingRepeats returns a copy of a content header payload without the values that the patterns name, but with their
+// repeats. Older histories have the fingerprint of that. It returns nil if no pattern is for headers or properties.
+func (r *Redactor) KeepingRepeats(payload []byte) []byte {
+	if r.blanker == nil {
+		return nil
+	}
+
+	r.blanker.find(payload)
+	payload = slices.Clone(payload)
+	for _, f := range r.blanker.fills {
+		if !f.repeat {
+			f.apply(payload)
+		}
+	}
+	return payload
+}
+
 // unite merges spans of a payload of size octets. Those of b are in no particular order and may be
 // out of range.
 func unite(a, b []Span, size int) []Span {

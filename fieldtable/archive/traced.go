@@ -75,8 +75,11 @@ func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
 	rec[recFlags] &^= recordTraced | recordPlaced | recordRedacted
 	rec[recNames+1], rec[recNames+2] = byte(len(exchange)), byte(len(key)) // #nosec G115 -- short strings
 	le.PutUint32(rec[recHeaderKept:], uint32(len(u.payload)))              // #nosec G115 -- within maxRecord
-	if len(u.mapped) > 0 {
-		spans := appendSpans(nil, u.mapped)
+	var spans []byte
+	if m.BodyValuesRedacted() {
+		spans = []byte(bodyValuesMark)
+	}
+	if spans = appendSpans(spans, u.mapped); len(spans) > 0 {
 		rec[recFlags] |= recordRedacted
 		rec = append(le.AppendUint32(rec, uint32(len(spans))), spans...) // #nosec G115 -- likewise
 	}

@@ -29,6 +29,9 @@ type Writer struct {
 	blanker *blanker // nil: nothing is redacted
 	spans   []byte   // scratch, what it removed from the message in progress
 
+	held        heldMessage
+	losesHeader bool // the message in progress has a wrapper in a header that is redacted whole
+
 	// The message in progress. rec is the record so far: in seg from at on, or, when it will not
 	// fit any ordinary segment, in memory of its own that grows with what arrives, and becomes a
 	// segment if it need not grow.
@@ -110,9 +113,17 @@ func (w *Writer) Begin(d *wire.Delivery, received time.Time) { w.BeginRedacted(d
 
 // BeginRedacted is Begin for a message that was redacted before: removed are the octets of its
 // content header that are not those which arrived. What Config.Redact removes now is added to them.
-// If [BodySpan] is among them, the body was removed.
+// If [BodySpan] is among them, the body was removed, and if [BodyValuesSpan] is, values in it.
 func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []Span) {
 	w.Abort()
+	if w.holdsBack(d, removed) {
+		w.held.begin(d, received, removed)
+		return
+	}
+	w.begin(d, received, removed)
+}
+
+func (w *Writer) begin(d *wire.Delivery, received time.Time, removed []Span) {
 	if len(w.seg.buf) == 0 { // the first message; archives may have come to the pool meanwhile
 		w.measure()
 	}
@@ -122,7 +133,7 @@ func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []S
 	fixed := recFixed + len(consumerTag) + len(exchange) + len(key)
 	room := limit - fixed
 	if w.blanker != nil || len(removed) > 0 {
-		room = (room - 4) / 2 // spans take no more than the header
+		room = (room - 4 - len(bodyValuesMark)) / 2 // spans take no more than the header
 	}
 	cut := len(header) > room
 	if cut {
@@ -219,6 +230,7 @@ func (w *Writer) redact(header []byte, before []Span) bool {
 	if w.blanker != nil {
 		w.blanker.find(header)
 		removed = w.blanker.removed
+		w.losesHeader = w.blanker.uneditable
 	}
 	if len(before) > 0 {
 		removed = unite(removed, before, len(header))
@@ -230,12 +242,18 @@ func (w *Writer) redact(header []byte, before []Span) bool {
 	if len(w.spans) > len(header) { // nothing that redacting removes looks like this
 		w.spans = appendSpans(w.spans[:0], []Span{{removed[0].From, removed[len(removed)-1].To}})
 	}
+	if slices.Contains(before, BodyValuesSpan()) {
+		w.spans = slices.Insert(w.spans, 0, []byte(bodyValuesMark)...)
+	}
 	return len(w.spans) > 0
 }
 
 // Body adds the next octets of the body. What goes past the size that the content header declared is
 // left out. So is what goes past Config.BodyLimit, unless Config.WholeBodyLimit keeps it.
 func (w *Writer) Body(chunk []byte) {
+	if w.held.active && w.hold(chunk) {
+		return
+	}
 	if w.rest != nil && len(chunk) > w.bodyRoom {
 		w.addToRest(chunk[w.bodyRoom:])
 	}
@@ -252,6 +270,9 @@ func (w *Writer) Body(chunk []byte) {
 
 // Commit makes the message visible and returns its number; 0 when none was begun.
 func (w *Writer) Commit() (seq uint64) {
+	if w.held.active {
+		w.release()
+	}
 	if !w.open {
 		return 0
 	}
@@ -323,7 +344,11 @@ func (w *Writer) Abort() {
 	if w.rest != nil {
 		w.endRest(0)
 	}
+	if w.held.active {
+		w.held.end()
+	}
 	w.open, w.rec = false, nil
+	w.losesHeader = false
 }
 
 // room is how many octets are free between the records and the slots.

@@ -2,6 +2,7 @@ package query
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -150,6 +151,7 @@ func (b *bodyPath) find(s *Scratch, visit func() (more bool)) presence {
 	found := absent
 	outcome := s.body.decoder.Find(text, b.steps, func(v body.Value) bool {
 		s.datum.setJSON(v)
+		s.datum.removed = s.message.BodyValuesRedacted() && b.isPlaceholder(v)
 		found = present
 		return visit()
 	})
@@ -157,6 +159,19 @@ func (b *bodyPath) find(s *Scratch, visit func() (more bool)) presence {
 		return unreadable
 	}
 	return found
+}
+
+// isPlaceholder reports whether a value looks as redaction leaves the repeat of a header or a property. A real 0 beside
+// such a repeat becomes unknown too, which is better than a placeholder that passes for a value.
+func (b *bodyPath) isPlaceholder(v body.Value) bool {
+	if v.Kind == '"' {
+		return len(v.Text) > 0 && len(bytes.TrimLeft(v.Text, "*")) == 0
+	}
+
+	return v.Kind == '0' && string(v.Text) == "0" && slices.ContainsFunc(b.steps, func(step body.Step) bool {
+		name := strings.ToLower(step.Name)
+		return name == "headers" || strings.HasSuffix(name, "properties")
+	})
 }
 
 func (b *bodyPath) first(s *Scratch, d *datum) presence {

@@ -64,7 +64,7 @@ func (q *Filter) ReadsRedacted(d *fieldtable.Dialect) func(archive.Message) bool
 		if q.byShape || !m.Redacted() {
 			return false
 		}
-		if readsAll || (readsBody && m.BodyRedacted()) {
+		if readsAll || (readsBody && (m.BodyRedacted() || m.BodyValuesRedacted())) {
 			return true
 		}
 
@@ -77,8 +77,9 @@ func (q *Filter) ReadsRedacted(d *fieldtable.Dialect) func(archive.Message) bool
 // redactedHeaders returns the top-level headers that have lost their value or a part of it.
 func redactedHeaders(m *archive.Message, d *fieldtable.Dialect) (names []string) {
 	table, _ := m.HeaderTable()
+	base := m.Header().HeaderTableOffset()
 	for scan := fieldtable.View(table, d).Scan(); scan.Next(); {
-		if f := scan.Field(); m.ValueRemoved(&f.Value) {
+		if f := scan.Field(); m.RemovedWithin(base+f.End-len(f.Value.Raw()), base+f.End) {
 			names = append(names, string(f.Name))
 		}
 	}

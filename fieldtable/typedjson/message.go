@@ -121,7 +121,8 @@ func appendProperties(dst []byte, h wire.ContentHeader, d *fieldtable.Dialect) [
 //	{"headers":[{"offset":27,"end":35}],"properties":["user_id"]}
 //
 // with offsets as those of the table's fields. A range is the payload of a value, everything in a
-// table or array, or what damage leaves unreadable. "body":true is added if the body was removed.
+// table or array, or what damage leaves unreadable. "body":true is added if the body was removed,
+// and "body_values":true if values in it were overwritten.
 func appendRedacted(dst []byte, m archive.Message) []byte {
 	h, removed := m.Header(), m.Removed()
 	encoded, _ := m.HeaderTable()
@@ -152,6 +153,9 @@ func appendRedacted(dst []byte, m archive.Message) []byte {
 	dst = append(dst, ']')
 	if m.BodyRedacted() {
 		dst = append(AppendMember(dst, "body"), "true"...)
+	}
+	if m.BodyValuesRedacted() {
+		dst = append(AppendMember(dst, "body_values"), "true"...)
 	}
 	return append(dst, '}')
 }

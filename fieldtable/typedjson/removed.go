@@ -21,6 +21,7 @@ func (m *Message) Removed() ([]archive.Span, error) {
 		Headers    []struct{ Offset, End int }
 		Properties []string
 		Body       bool
+		BodyValues bool `json:"body_values"`
 	}
 	if err := json.Unmarshal(m.Redacted, &marks); err != nil {
 		return nil, errors.New(`"redacted" is not valid: it must list the headers and properties that were removed`)
@@ -46,6 +47,9 @@ func (m *Message) Removed() ([]archive.Span, error) {
 	spans = append(spans, afterDamage(h)...)
 	if marks.Body {
 		spans = append(spans, archive.BodySpan())
+	}
+	if marks.BodyValues {
+		spans = append(spans, archive.BodyValuesSpan())
 	}
 	return spans, nil
 }

@@ -42,9 +42,13 @@ type Message struct {
 	Body          []byte // what is kept of it
 	BodySize      uint64 // bytes, as declared
 	BodyRedacted  bool   // redaction removed the body
+	BodyEdited    bool   // redaction has overwritten values in the body
 	// Passage is how the message passed through a relay; nil: it did not, or that is not known.
 	Passage *source.Passage
 }
 
 // Key names the message.
 func (m *Message) Key() address.Key { return address.Key{Source: m.Source, Seq: m.Seq} }
+
+// Redacted reports whether redaction has removed anything.
+func (m *Message) Redacted() bool { return len(m.Removed) > 0 || m.BodyRedacted || m.BodyEdited }

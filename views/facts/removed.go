@@ -43,5 +43,8 @@ func Without(ranges []archive.Span, v fieldtable.Value) bool {
 	if _, ok := ContainerOf(v); ok {
 		return from < v.End() && covered(ranges, from, v.End())
 	}
+	if len(ranges) > 0 && archive.StaysJSON(&v) {
+		return Touched(ranges, from, from+1)
+	}
 	return Touched(ranges, from, v.End())
 }

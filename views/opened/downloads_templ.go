@@ -480,7 +480,7 @@ func (in *Opened) rawWords() string {
 	switch {
 	case in.Wrapper != nil:
 		return "Raw: the firehose's wrapper, as delivered"
-	case len(in.Message.Removed) > 0:
+	case len(in.Message.Removed) > 0, in.Message.BodyEdited:
 		return "Raw, as delivered except for redacted values"
 	}
 

@@ -47,7 +47,17 @@ func NewChosen(of *archive.Archive) *Chosen {
 
 // Add selects a message.
 func (c *Chosen) Add(m archive.Message) {
-	c.added, c.seqs = append(c.added, identityOf(m, journal.FingerprintOf(m))), append(c.seqs, m.Seq())
+	c.added, c.seqs = append(c.added, c.identityOfStored(m)), append(c.seqs, m.Seq())
+}
+
+// identityOfStored redacts m again, because an older history has repeats of values that a delivery's copy now lacks.
+func (c *Chosen) identityOfStored(m archive.Message) identity {
+	if c.shadow.Redact != nil {
+		if again, err := c.shadow.Copy(m); err == nil {
+			m = again
+		}
+	}
+	return identityOf(m, journal.FingerprintOf(m))
 }
 
 // AddMissing counts a selected message that is no longer stored, or has left the queue, so that the plan says so.

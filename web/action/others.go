@@ -36,7 +36,7 @@ func (c *Chosen) SelectedBy(s actionplan.Selection) error {
 	}
 
 	return s.EachStored(func(m archive.Message) {
-		c.others.stored = append(c.others.stored, identityOf(m, journal.FingerprintOf(m)))
+		c.others.stored = append(c.others.stored, c.identityOfStored(m))
 	})
 }
 

@@ -3,6 +3,7 @@ package broker
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/dustin/go-humanize"
@@ -10,17 +11,37 @@ import (
 	"github.com/headerglass/headerglass/web/history"
 )
 
-// asides are deliveries of messages larger than a quarter of the history. They stay unacknowledged
-// while later ones are acknowledged.
+// asides are deliveries that cannot be stored: messages larger than a quarter of the history, and in a drain those of
+// which redaction would remove a whole wrapper. They stay unacknowledged while later ones are acknowledged.
 type asides struct {
-	mu   sync.Mutex
-	tags []uint64 // ascending, as they arrive
+	mu       sync.Mutex
+	tags     []uint64 // ascending
+	wrappers int      // how many of them are there for their wrapper
 }
 
 func (a *asides) add(tag uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.tags = append(a.tags, tag)
+	a.insert(tag)
+}
+
+func (a *asides) addWrapper(tag uint64) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.insert(tag)
+	a.wrappers++
+}
+
+// insert keeps the order, because a batch's wrappers are found before its large messages.
+func (a *asides) insert(tag uint64) {
+	at, _ := slices.BinarySearch(a.tags, tag)
+	a.tags = slices.Insert(a.tags, at, tag)
+}
+
+func (a *asides) count() (large, wrappers int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return len(a.tags) - a.wrappers, a.wrappers
 }
 
 // upTo are those with tags up to this one.
@@ -62,20 +83,30 @@ func (s *sink) acknowledge(ch acknowledger, from, to uint64) (n uint64, err erro
 
 // asideNote says what is set aside; empty: nothing is.
 func (c *Consumer) asideNote(s *sink) string {
-	n := len(s.aside.upTo(s.arrived.Load()))
+	large, wrappers := s.aside.count()
+	n := large + wrappers
 	if n == 0 {
 		return ""
 	}
-	note := fmt.Sprintf("Too large for the history (over a quarter of %s), and left unacked in %s: %s.",
-		humanize.IBytes(uint64(c.cfg.History.Stats().MaxBytes)), c.target(), messages(n))
+
+	var notes []string
+	if wrappers > 0 {
+		notes = append(notes, fmt.Sprintf("Not drained, and left unacked in %s: %s with a wrapper that may repeat a redacted "+
+			"value and is not plain JSON, so that all of it would be lost.", c.target(), messages(wrappers)))
+	}
+	if large > 0 {
+		notes = append(notes, fmt.Sprintf("Too large for the history (over a quarter of %s), and left unacked in %s: %s.",
+			humanize.IBytes(uint64(c.cfg.History.Stats().MaxBytes)), c.target(), messages(large)))
+	}
+
 	then := " Later messages are still read."
 	if n >= c.cfg.Prefetch {
 		then = " They fill the prefetch, so nothing else is delivered."
 	}
-	if more := c.cfg.Remedies.HistorySize; more != "" {
+	if more := c.cfg.Remedies.HistorySize; more != "" && large > 0 {
 		then += " " + more
 	}
-	return note + then
+	return strings.Join(notes, " ") + then
 }
 
 func messages(n int) string {

@@ -3,6 +3,7 @@ package broker
 import (
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
@@ -13,6 +14,8 @@ type memoryStore struct {
 	mode   source.Mode
 	before *delivered
 	writer Writer
+	// drained is the archive's writer, if the messages leave the queue.
+	drained *archive.Writer
 	// noStream is what to say when a message of a stream has no offset.
 	noStream *Error
 	dedup    deduplicator
@@ -21,10 +24,14 @@ type memoryStore struct {
 }
 
 func newMemoryStore(c *Consumer, s *sink) *memoryStore {
-	return &memoryStore{
+	m := &memoryStore{
 		sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.writer(), noStream: c.refuseNoStream(),
 		dedup: deduplicator{before: c.delivered, sink: s},
 	}
+	if m.mode == source.Drain {
+		m.drained, _ = m.writer.(*archive.Writer)
+	}
+	return m
 }
 
 func (m *memoryStore) begin(d *wire.Delivery, now time.Time) {
@@ -64,6 +71,12 @@ func (m *memoryStore) end(tag uint64, redelivered bool) {
 
 // commit stores the message that has just arrived, unless it was stored before.
 func (m *memoryStore) commit(tag uint64, redelivered bool) {
+	if m.drained != nil && m.drained.LosesWrapper() {
+		m.writer.Abort()
+		m.sink.aside.addWrapper(tag)
+		return
+	}
+
 	var print uint64
 	waited := false
 	if f := m.before.print; f != nil {

@@ -32,6 +32,7 @@ type recorded struct {
 	tag         uint64
 	redelivered bool
 	look        uint32 // of peek
+	size        int64  // its weight when it arrived; sealing changes that
 	place
 }
 
@@ -105,7 +106,7 @@ func (sp *recorder) abort() {
 }
 
 func (sp *recorder) end(tag uint64, redelivered bool) {
-	sp.offer(recorded{sp.record, tag, redelivered, sp.sink.looks.Load(), sp.place})
+	sp.offer(recorded{sp.record, tag, redelivered, sp.sink.looks.Load(), weight(sp.record), sp.place})
 	sp.record = nil
 }
 
@@ -113,7 +114,7 @@ func (sp *recorder) end(tag uint64, redelivered bool) {
 // the broker would count what is given back, or would send it again for nothing, there is some
 // patience.
 func (sp *recorder) offer(x recorded) {
-	size := weight(x.record)
+	size := x.size
 	sp.c.flow.arrived(int(size))
 	var over <-chan time.Time
 	for {
@@ -185,13 +186,13 @@ func (sp *recorder) run() {
 func (sp *recorder) gather(batch []recorded) []recorded {
 	var size int64
 	for _, x := range batch {
-		size += weight(x.record)
+		size += x.size
 	}
 	for size < history.BatchBytes {
 		select {
 		case x := <-sp.in:
 			batch = append(batch, x)
-			size += weight(x.record)
+			size += x.size
 		default:
 			return batch
 		}
@@ -220,7 +221,7 @@ func (sp *recorder) write(batch []recorded) bool {
 	}
 	var size int64
 	for _, x := range batch {
-		size += weight(x.record)
+		size += x.size
 		if x.record != nil {
 			x.record.Discard()
 		}
@@ -259,6 +260,10 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			news = append(news, fresh{record: x.record, index: i})
 			continue
 		}
+		if sp.c.cfg.Mode == source.Drain && x.record.LosesWrapper(sp.redactor) {
+			sp.sink.aside.addWrapper(x.tag)
+			continue
+		}
 		var print uint64
 		if m.print != nil {
 			d := x.record.Delivery()
@@ -274,8 +279,9 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 				continue
 			}
 		}
+		duplicate := sp.peekedWithRepeats(x.record)
 		x.record.Seal(sp.redactor, print)
-		duplicate := sp.peekedBeforeRestart(x.record)
+		duplicate = duplicate || sp.peekedBeforeRestart(x.record)
 		waited := sp.dedup.waited(print, x.look, duplicate)
 		if duplicate {
 			sp.sink.counts.known.Add(1)

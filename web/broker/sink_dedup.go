@@ -88,7 +88,7 @@ func (sp *recorder) peekedBeforeRestart(r *history.Record) bool {
 	if m.seen == nil || !r.Redacted() {
 		return false
 	}
-	print, err := m.print.withWholeTimestamp(r, r.Body)
+	print, err := m.print.withWholeTimestamp(r.Delivery(), r.Received(), r.Body)
 	if err != nil {
 		return false // Append reports it
 	}
@@ -96,6 +96,22 @@ func (sp *recorder) peekedBeforeRestart(r *history.Record) bool {
 	storable := ^print
 	r.SetPrint(storable)
 	return m.print.route != reading.ByCopy && m.seen.claim(storable)
+}
+
+// peekedWithRepeats is peekedBeforeRestart for the records of releases that redacted a value only where a pattern named
+// it. Their fingerprints cover the repeats of that value, so r must not be sealed yet, and the result is never stored.
+func (sp *recorder) peekedWithRepeats(r *history.Record) bool {
+	m := sp.c.delivered
+	if m.seen == nil || m.print.route == reading.ByCopy {
+		return false
+	}
+
+	d := r.Delivery()
+	if d.Header = sp.redactor.KeepingRepeats(d.Header); d.Header == nil {
+		return false
+	}
+	print, err := m.print.withWholeTimestamp(d, r.Received(), r.Body)
+	return err == nil && m.seen.claim(^print)
 }
 
 // claim reports whether a message with this fingerprint was loaded from the history and has not

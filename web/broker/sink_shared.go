@@ -211,7 +211,7 @@ func (m *delivered) upgradePrint(r *history.Record, print uint64) {
 	if len(m.print.shortened) == 0 || m.print.route != reading.ByPass {
 		return
 	}
-	older, err := m.print.withWholeTimestamp(r, r.BodyOrDigest)
+	older, err := m.print.withWholeTimestamp(r.Delivery(), r.Received(), r.BodyOrDigest)
 
 	s := m.seen
 	s.mu.Lock()
@@ -228,12 +228,11 @@ func (m *delivered) upgradePrint(r *history.Record, print uint64) {
 	}
 }
 
-func (f *fingerprint) withWholeTimestamp(r *history.Record, body func(func([]byte)) error) (uint64, error) {
+func (f *fingerprint) withWholeTimestamp(d wire.Delivery, received time.Time, body func(func([]byte)) error) (uint64, error) {
 	f.shortTimestamp = false
 	defer func() { f.shortTimestamp = true }()
 
-	d := r.Delivery()
-	f.begin(&d, r.Received())
+	f.begin(&d, received)
 	err := body(f.body)
 	return f.sum(), err
 }

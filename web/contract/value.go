@@ -36,8 +36,9 @@ func headers(m archive.Message, d *fieldtable.Dialect) (value map[string]any, re
 	}
 	if m.Redacted() {
 		removed = map[string]bool{}
+		base := m.Header().HeaderTableOffset()
 		for f := range table.All() {
-			if m.ValueRemoved(&f.Value) {
+			if m.RemovedWithin(base+f.End-len(f.Value.Raw()), base+f.End) {
 				removed[string(f.Name)] = true
 			}
 		}

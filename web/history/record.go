@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -16,7 +17,8 @@ import (
 // Record is one message on its way to the disk. As a frame's payload it is
 //
 //	format         uint8   1
-//	flags          uint8   1: redelivered; bits 1 and 2: the wire.Method; 8: the body is redacted
+//	flags          uint8   1: redelivered; bits 1 and 2: the wire.Method; 8: the body is redacted;
+//	                       16: values in the body are
 //	length of consumer tag, exchange, routing key: 3 × uint8, then 3 unused octets
 //	received       int64   Unix nanoseconds
 //	delivery tag   uint64
@@ -39,6 +41,8 @@ type Record struct {
 	number uint64
 	// digest takes the place of a redacted body. It stays in memory. nil: the body is kept.
 	digest hash.Hash
+	// mayEdit keeps the body in memory, because Seal may have to overwrite values in it.
+	mayEdit bool
 
 	history *History
 }
@@ -47,11 +51,12 @@ type Record struct {
 type head []byte
 
 const (
-	recordFormat = 1
-	redelivered  = 1
-	methodAt     = 1 // in the flags
-	methodMask   = 3
-	bodyRedacted = 8
+	recordFormat       = 1
+	redelivered        = 1
+	methodAt           = 1 // in the flags
+	methodMask         = 3
+	bodyRedacted       = 8
+	bodyValuesRedacted = 16
 
 	atFormat      = 0
 	atFlags       = 1
@@ -72,7 +77,8 @@ const (
 
 // NewRecord starts a record. Its body is written as it arrives, then it is sealed. It needs no more
 // than a mebibyte of memory for the body, however large that is. If the archive given to Load
-// redacts bodies, no part of the body reaches the disk, not even a temporary file.
+// redacts bodies, no part of the body reaches the disk, not even a temporary file. For the same reason,
+// a body that may repeat a redacted value stays in memory whole.
 func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 	names := [3][]byte{d.ConsumerTag, d.Exchange, d.RoutingKey}
 	size := fixedBytes + len(d.Header)
@@ -113,13 +119,17 @@ func (r *Record) Write(chunk []byte) {
 		_, _ = r.digest.Write(chunk)
 		return
 	}
+	if a := r.history.sealer.archive; r.size == 0 && a != nil && a.Redaction() != nil {
+		d := r.Delivery()
+		r.mayEdit = a.Redaction().MayEdit(&d, chunk)
+	}
 	r.size += int64(len(chunk))
 	switch {
 	case r.size > r.most:
 		r.Discard()
 		r.most = -1
 	case r.err != nil:
-	case r.apart == nil && r.size <= bodyInMemory:
+	case r.apart == nil && (r.size <= bodyInMemory || r.mayEdit):
 		r.body = append(r.body, chunk...)
 	default:
 		if r.apart == nil {
@@ -156,7 +166,31 @@ func (r *Record) room() int64 { return room(r.Size(), frameBytes+int64(len(r.hea
 // [Loaded.Prints]; where something was removed it is not kept, since with it a removed value could
 // be guessed.
 func (r *Record) Seal(redactor *archive.Redactor, print uint64) {
+	r.redactBody(redactor)
 	r.seal(redactor.Redact(r.head.header()), print)
+}
+
+// redactBody comes before the redaction of the properties, which tell whether the body is a wrapper.
+func (r *Record) redactBody(redactor *archive.Redactor) {
+	if !r.mayEdit {
+		return
+	}
+
+	d := r.Delivery()
+	removed := redactor.RedactBody(&d, r.body)
+	switch {
+	case slices.Contains(removed, archive.BodySpan()):
+		r.head[atFlags] |= bodyRedacted
+		r.body, r.size = nil, 0
+	case len(removed) > 0:
+		r.head[atFlags] |= bodyValuesRedacted
+	}
+}
+
+// LosesWrapper is [archive.Redactor.LosesWrapper] for a record that is not sealed.
+func (r *Record) LosesWrapper(redactor *archive.Redactor) bool {
+	d := r.Delivery()
+	return redactor.LosesWrapper(&d, r.body)
 }
 
 func (r *Record) seal(spans []archive.Span, print uint64) {
@@ -172,7 +206,9 @@ func (r *Record) seal(spans []archive.Span, print uint64) {
 }
 
 // Redacted reports whether a sealed record lacks values or its body because of redaction.
-func (r *Record) Redacted() bool { return r.head.uint32(atRemoved) > 0 || r.digest != nil }
+func (r *Record) Redacted() bool {
+	return r.head.uint32(atRemoved) > 0 || r.head[atFlags]&(bodyRedacted|bodyValuesRedacted) != 0
+}
 
 // SetPrint gives a sealed record a deduplication fingerprint for [Loaded.Prints]. The fingerprint
 // is written to disk, so it must be computed only from what Delivery and Body return after Seal.
@@ -279,6 +315,9 @@ func (h head) removed() []archive.Span {
 	}
 	if h[atFlags]&bodyRedacted != 0 {
 		spans = append(spans, archive.BodySpan())
+	}
+	if h[atFlags]&bodyValuesRedacted != 0 {
+		spans = append(spans, archive.BodyValuesSpan())
 	}
 	return spans
 }

@@ -2,11 +2,17 @@ package history
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 )
+
+// ErrUnredacted says that stored messages have values which the archive must hide.
+var ErrUnredacted = errors.New("stored messages are not rewritten")
 
 // checkRedaction refuses to load into a if stored messages still have values that a redacts.
 // Segment files and their columns are immutable and are read without passing through redaction, so
@@ -19,7 +25,7 @@ func (s *History) checkRedaction(a *archive.Archive) error {
 		return nil
 	}
 	c := redactionCheck{
-		History: s, patterns: a.Redaction().String(), redactor: a.Redactor(), bodies: a.RedactsBodies(),
+		History: s, redaction: a.Redaction(), patterns: a.Redaction().String(), redactor: a.Redactor(), bodies: a.RedactsBodies(),
 	}
 	seq, err := c.sealedFiles()
 	if seq == 0 && err == nil {
@@ -35,9 +41,9 @@ func (s *History) checkRedaction(a *archive.Archive) error {
 		} else if r != nil {
 			was = fmt.Sprintf("with the redaction %q", *r)
 		}
-		return fmt.Errorf("message %d was stored %s and has values that %q must hide, but stored messages are not "+
-			"rewritten: use another history directory, or open this one without these patterns; for a redacted history, "+
-			"export it and replay the file with the patterns", seq, was, c.patterns)
+		return fmt.Errorf("message %d was stored %s and has values that %q must hide, but %w: "+
+			"use another history directory, or open this one without these patterns; for a redacted history, "+
+			"export it and replay the file with the patterns", seq, was, c.patterns, ErrUnredacted)
 	}
 	if !s.readOnly {
 		s.mu.Lock()
@@ -55,14 +61,19 @@ func (s *History) checkRedaction(a *archive.Archive) error {
 
 type redactionCheck struct {
 	*History
-	patterns string
-	redactor *archive.Redactor
-	bodies   bool // are redacted
-	scratch  []byte
+	redaction *archive.Redaction
+	patterns  string
+	redactor  *archive.Redactor
+	bodies    bool // are redacted
+	scratch   []byte
 }
 
 func (c *redactionCheck) trusts(r run) bool {
-	return r.Verified == c.patterns || (r.Redaction != nil && *r.Redaction == c.patterns)
+	return c.covers(r.Verified) || (r.Redaction != nil && c.covers(*r.Redaction))
+}
+
+func (c *redactionCheck) covers(patterns string) bool {
+	return patterns == c.patterns || c.redaction.CoveredBy(patterns)
 }
 
 func (c *redactionCheck) trustsAll(first, last uint64) bool {
@@ -80,6 +91,48 @@ func (c *redactionCheck) changes(header []byte, removed []archive.Span) bool {
 		}
 	}
 	return !bytes.Equal(c.scratch, header)
+}
+
+// changesBody reports whether redaction would change a body. It overwrites body.
+func (c *redactionCheck) changesBody(d wire.Delivery, body []byte) bool {
+	before := sha256.Sum256(body)
+	removed := c.redactor.RedactBody(&d, body)
+	return slices.Contains(removed, archive.BodySpan()) || sha256.Sum256(body) != before
+}
+
+// changesSealedBody reads the whole body only if its beginning leaves that open.
+func (c *redactionCheck) changesSealedBody(m archive.Message) (bool, error) {
+	d := m.Delivery()
+	if m.BodyRedacted() || !c.redaction.MayEdit(&d, m.Body()) {
+		return false, nil
+	}
+
+	body := bytes.NewBuffer(slices.Clone(m.Body()))
+	if uint64(len(m.Body())) < m.BodySize() {
+		// A relay stores only the beginning of a large body.
+		if err := c.Rest(m.Seq(), int64(body.Len()), body); err != nil && !errors.Is(err, archive.ErrEvicted) {
+			return false, err
+		}
+	}
+	return c.changesBody(d, body.Bytes()), nil
+}
+
+// changesLoggedBody is the same for the record h, whose frame begins at an offset of the log.
+func (c *redactionCheck) changesLoggedBody(h head, w *window, at int64, f frame) bool {
+	d := h.delivery()
+	from := at + frameHeaderBytes + int64(len(h))
+	size := bodySize(w, at, f)
+
+	var body []byte
+	for int64(len(body)) < size {
+		p := w.from(from+int64(len(body)), 1)
+		p = p[:min(int64(len(p)), size-int64(len(body)))]
+		if len(p) == 0 || (len(body) == 0 && !c.redaction.MayEdit(&d, p)) {
+			break
+		}
+		body = append(body, p...)
+	}
+	return c.changesBody(d, body)
 }
 
 // sealedFiles returns the number of the first sealed message with a value to redact, or 0.
@@ -113,18 +166,18 @@ func (c *redactionCheck) sealedFiles() (uint64, error) {
 			if (c.bodies && len(m.Body()) > 0) || c.changes(m.Header().Payload(), m.Removed()) {
 				return m.Seq(), nil
 			}
+			if changes, err := c.changesSealedBody(m); changes || err != nil {
+				return m.Seq(), err
+			}
 		}
 	}
 	return 0, nil
 }
 
 // logFiles does the same for the write-ahead log. Load redacts the headers that it reads from the
-// log, which is enough for a reader. A writer would seal them so, and thereby destroy values of
-// which the history may have the only copy.
+// log, which is enough for a reader, but not the bodies. A writer would seal the headers so, and thereby
+// destroy values of which the history may have the only copy.
 func (c *redactionCheck) logFiles() (seq uint64, err error) {
-	if c.readOnly && !c.bodies {
-		return 0, nil
-	}
 	files := c.list()
 	for i, l := range files {
 		_, err := l.scan(until(files, i), func(at int64, f frame, w *window) {
@@ -132,7 +185,11 @@ func (c *redactionCheck) logFiles() (seq uint64, err error) {
 				return
 			}
 			h := readHead(w, at, f)
-			if h != nil && ((c.bodies && bodySize(w, at, f) > 0) || (!c.readOnly && c.changes(h.header(), h.removed()))) {
+			if h == nil {
+				return
+			}
+			changesHeader := !c.readOnly && c.changes(h.header(), h.removed())
+			if changesHeader || (c.bodies && bodySize(w, at, f) > 0) || c.changesLoggedBody(h, w, at, f) {
 				seq = f.number
 			}
 		})

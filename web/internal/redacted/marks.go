@@ -12,14 +12,15 @@ import (
 )
 
 // Marks says what redaction removed from a message, such as "26-30,49-59,body": byte ranges of the
-// content header payload, each without its end, and the body. It is empty if nothing was removed.
+// content header payload, each without its end, and the body or values in it. It is empty if nothing was removed.
 type Marks string
 
 // Unspecified is the marks of a message whose file says only that some values were redacted.
 const Unspecified Marks = "?"
 
 const (
-	body = "body"
+	body       = "body"
+	bodyValues = "body-values"
 	// maxSpans limits the text to under 2 MiB. More spans are written as one that covers them all.
 	maxSpans = 100_000
 )
@@ -36,6 +37,9 @@ func Of(m archive.Message) Marks {
 	parts := make([]string, 0, len(spans)+1)
 	for _, s := range spans {
 		parts = append(parts, fmt.Sprintf("%d-%d", s.From, s.To))
+	}
+	if m.BodyValuesRedacted() {
+		parts = append(parts, bodyValues)
 	}
 	if m.BodyRedacted() {
 		parts = append(parts, body)
@@ -54,7 +58,7 @@ func (m Marks) Spans(payload []byte) (spans []archive.Span) {
 		return nil
 	}
 	for part := range strings.SplitSeq(string(m), ",") {
-		if part == body {
+		if part == body || part == bodyValues {
 			continue
 		}
 		s, ok := parseSpan(part, len(payload))
@@ -63,6 +67,9 @@ func (m Marks) Spans(payload []byte) (spans []archive.Span) {
 			break
 		}
 		spans = append(spans, s)
+	}
+	if strings.Contains(string(m), bodyValues) {
+		spans = append(spans, archive.BodyValuesSpan())
 	}
 	if m.Body() {
 		spans = append(spans, archive.BodySpan())
