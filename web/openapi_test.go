@@ -287,7 +287,7 @@ func everyShape(t *testing.T) *fixture {
 	f.add(message{headers: encode.Table(func(e *encode.Encoder) { e.Value("bad", 'Z', []byte{1, 2}) })})
 	w := f.archive.Writer()
 	published := wire.Delivery{Method: wire.Publish, Header: wire.AppendContentHeaderPayload(nil, 2), BodySize: 2}
-	w.BeginRedacted(&published, noon, []archive.Span{archive.BodySpan()})
+	w.BeginRedacted(&published, noon, []archive.Span{archive.BodySpan(), archive.BodyValuesSpan()})
 	w.Commit()
 	f.stored++
 	return f

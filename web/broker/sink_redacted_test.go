@@ -1,7 +1,9 @@
 package broker
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -127,5 +129,98 @@ func TestNodeRedactedBodiesStayOutOfTheHistory(t *testing.T) {
 		if !m.BodyRedacted() || len(m.Body()) > 0 || m.BodySize() < 8 {
 			t.Errorf("message %d: redacted %t, %d of %d bytes", m.Seq(), m.BodyRedacted(), len(m.Body()), m.BodySize())
 		}
+	}
+}
+
+// publishRepeats publishes 6 messages that repeat the header token or CC, each in its own way.
+func (c *client) publishRepeats(t *testing.T) {
+	t.Helper()
+	const massTransit = "application/vnd.masstransit+json"
+	for _, p := range []amqp.Publishing{
+		{Type: "EasyNetQ.SystemMessages.Error", Body: []byte(`{"BasicProperties":{"Headers":{"token":{"Type":14,"Value":"s3cr3t"}}}}`)},
+		{ContentType: massTransit, Headers: amqp.Table{"token": "s3cr3t"}, Body: []byte(`{"headers":{"token":"s3cr3t"}}`)},
+		{ContentType: massTransit, Headers: amqp.Table{"token": "s3cr3t"}, Body: []byte("\x1f\x8b s3cr3t")},
+		{Headers: amqp.Table{"retry_info": `{"num_attempts":1,"properties":{"headers":{"token":"s3cr3t"}}}`}},
+		{Headers: amqp.Table{"token": "s3cr3t", "x-headerglass-deaths": []any{amqp.Table{"routing-keys": []any{"q", "s3cr3t"}}}}},
+		{Headers: amqp.Table{"token": "s3cr3t"}, Body: []byte(`{"token":"stays"}`)},
+	} {
+		if err := c.Publish("", "q", false, false, p); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.ready(t, "q", 6)
+}
+
+// historyFromTestdata returns a copy with the modes that a history needs.
+func historyFromTestdata(t *testing.T, from string) (dir string) {
+	t.Helper()
+	dir = filepath.Join(t.TempDir(), "older")
+	err := errors.Join(os.Mkdir(dir, 0o700), os.CopyFS(dir, os.DirFS(from)))
+	files, _ := filepath.Glob(filepath.Join(dir, "*")) // the pattern is valid
+	for _, file := range files {
+		err = errors.Join(err, os.Chmod(file, 0o600))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestNodeRedactedRepeatsAreStoredOnce(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.declare(t, "q", nil)
+	c.publishRepeats(t)
+
+	// Release abe6269 has peeked the same messages into this history, with the same patterns.
+	older := historyFromTestdata(t, "testdata/repeats-abe6269")
+	newer := filepath.Join(t.TempDir(), "newer")
+
+	for _, dir := range []string{older, older, newer, newer} {
+		if got := c.readRedacted(t, source.Peek, dir, "token,CC", 6).Last(); got != 6 {
+			t.Fatalf("the %s history has %d of 6 messages", filepath.Base(dir), got)
+		}
+		c.ready(t, "q", 6)
+	}
+	if files := readAll(t, newer); strings.Contains(files, "s3cr3t") || !strings.Contains(files, `{"token":"stays"}`) {
+		t.Errorf("the history has a secret, or lacks another body: %q", files)
+	}
+}
+
+func TestNodeDrainLeavesAWrapperThatCannotBeEdited(t *testing.T) {
+	t.Parallel()
+	redaction, err := archive.ParseRedaction("token")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, store := range []string{"memory", "history"} {
+		t.Run(store, func(t *testing.T) {
+			c := newClient(t)
+			c.declare(t, "q", nil)
+			c.publishRepeats(t)
+			cfg := Config{URL: c.url(), Queue: "q", Mode: source.Drain, Accept: []source.Risk{source.RiskLoss}}
+			storage := archive.Config{Redact: redaction}
+			if store == "history" {
+				cfg.History = openHistory(t, filepath.Join(t.TempDir(), "history"), history.Config{})
+				storage.Shelf = cfg.History
+			}
+			cfg.Archive = archive.New(storage)
+
+			r := run(t, cfg)
+			until(t, "the others are acknowledged", func() bool { return r.Status().Acknowledged == 5 })
+			if s := r.Status(); s.Held != 1 || !strings.Contains(strings.Join(s.Notes, " "), "1 message with a wrapper") {
+				t.Errorf("%d held, notes %q", s.Held, s.Notes)
+			}
+			if err := r.stop(t); err != nil {
+				t.Fatal(err)
+			}
+
+			c.ready(t, "q", 1)
+			left, _, err := c.Get("q", true)
+			if stored := cfg.Archive.Snapshot().Len(); err != nil || string(left.Body) != "\x1f\x8b s3cr3t" || stored != 5 {
+				t.Errorf("%d stored, and the queue has %q: %v", stored, left.Body, err)
+			}
+		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -71,7 +72,8 @@ func (s *Server) summarize(ctx context.Context, a *Answer, r *archive.Redaction)
 	matches.Order = nil
 
 	// The explorer has applied these, and only it can decide $seq or violates().
-	a.Filter, a.Clock = nil, nil
+	a.Filter, _ = query.Compile("") // it cannot fail
+	a.Clock = nil
 	a.From, a.To = time.Time{}, time.Time{}
 
 	batch := sources.Batch{Redact: r}
