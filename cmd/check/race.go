@@ -48,7 +48,7 @@ func notRaced() string {
 func raceFlags() []string { return append(raceBuildFlags(), "-timeout", "45m") }
 
 func raceBuildFlags() []string {
-	// The detector's reports need no debug information, and the module has no unsafe pointers to check.
+	// The detector's reports need no debug information, and the module's one unsafe pointer is outside Go's memory.
 	const lean = "-dwarf=false -d=checkptr=0"
 	// With -trimpath, a fresh clone finds its unchanged packages in the build cache.
 	flags := []string{"-race", "-trimpath", "-gcflags=all=" + lean, browserLibraryFlag}

@@ -69,20 +69,31 @@ func isSecretFlag(name string) bool {
 	}, name)
 }
 
-// learnArgs learns the secrets in a command line that has not been parsed.
-func (s *scrubber) learnArgs(args []string) {
+// isWholeSecret leaves out the addresses of the broker and its management API. Those belong in the log, without the password.
+func isWholeSecret(flag string) bool {
+	return isSecretFlag(flag) && flag != "amqp" && flag != "management"
+}
+
+// eachValue calls visit for each argument of a command line that has not been parsed, with the name of the flag before
+// it or "". For --flag=value, it calls visit once more with the value.
+func eachValue(args []string, visit func(i int, flag, value string)) {
 	flag := ""
-	for _, arg := range args {
-		s.learn(flag, arg)
+	for i, arg := range args {
+		visit(i, flag, arg)
 		flag = ""
 		if name, ok := strings.CutPrefix(arg, "--"); ok {
 			if name, value, joined := strings.Cut(name, "="); joined {
-				s.learn(name, value)
+				visit(i, name, value)
 			} else {
 				flag = name
 			}
 		}
 	}
+}
+
+// learnArgs learns the secrets in a command line that has not been parsed.
+func (s *scrubber) learnArgs(args []string) {
+	eachValue(args, func(_ int, flag, value string) { s.learn(flag, value) })
 }
 
 // learnFlags learns the values of parsed flags, which may have come from files.
@@ -96,38 +107,47 @@ func (s *scrubber) learnFlags(node *kong.Node) {
 
 // learn learns the value of a flag, or with an empty name that of any other argument.
 func (s *scrubber) learn(flag, value string) {
-	// The addresses of the broker and its management API belong in the log, without the password.
-	if isSecretFlag(flag) && flag != "amqp" && flag != "management" && value != "guest" {
+	if isWholeSecret(flag) && value != "guest" {
 		s.add(value)
 	}
-	// The management UI logs in through #/login/USER/PASSWORD.
-	if _, login, found := strings.Cut(value, "#/login/"); found {
+	if _, login, found := strings.Cut(value, managementLogin); found {
 		s.add(login)
 	}
-	// A .NET connection string has password=VALUE.
-	if isBrokerAddress(value) || flag == "amqp" {
-		setting := regexp.MustCompile(`(?i)\b(?:password|pwd|\w*passphrase)\s*=\s*("[^"]*"|'[^']*'|[^;]*)`)
-		for _, match := range setting.FindAllStringSubmatch(value, -1) {
-			s.add(match[0])
-		}
+	for _, match := range passwordSettings(flag, value) {
+		s.add(value[match[0]:match[1]])
 	}
-	// This does not use url.Parse: the URLs that end up in errors are the malformed ones.
-	_, rest, isURL := strings.Cut(value, "://")
-	if !isURL {
-		rest = value
-	}
-	end := strings.LastIndex(rest, "@")
-	user, password, _ := strings.Cut(rest[:max(end, 0)], ":")
+	user, password := loginIn(value)
 	if password == "" {
 		return
 	}
 	s.add(":" + password + "@")
-	if isURL && password != user {
+	if strings.Contains(value, "://") && password != user {
 		s.add(password)
 		if decoded, err := url.PathUnescape(password); err == nil {
 			s.add(decoded)
 		}
 	}
+}
+
+// managementLogin is followed by USER/PASSWORD in a URL of the management UI.
+const managementLogin = "#/login/"
+
+// passwordSettings finds each password=VALUE of a .NET connection string, and the VALUE in it.
+func passwordSettings(flag, value string) (matches [][]int) {
+	if !isBrokerAddress(value) && flag != "amqp" {
+		return nil
+	}
+	return regexp.MustCompile(`(?i)\b(?:password|pwd|\w*passphrase)\s*=\s*("[^"]*"|'[^']*'|[^;]*)`).FindAllStringSubmatchIndex(value, -1)
+}
+
+// loginIn returns what comes before the last @. It does not use url.Parse: the URLs that end up in errors are the malformed ones.
+func loginIn(value string) (user, password string) {
+	_, rest, isURL := strings.Cut(value, "://")
+	if !isURL {
+		rest = value
+	}
+	user, password, _ = strings.Cut(rest[:max(strings.LastIndex(rest, "@"), 0)], ":")
+	return user, password
 }
 
 // add adds a secret as it is, and as URLs, %q and seen spell it.

@@ -1,0 +1,6 @@
+//go:build !linux
+
+package main
+
+// hideFromProcessList does nothing here.
+func hideFromProcessList() {}
