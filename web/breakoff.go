@@ -14,7 +14,7 @@ func withConn(ctx context.Context, conn net.Conn) context.Context {
 	if secured, ok := conn.(*tls.Conn); ok {
 		conn = secured.NetConn() // closing TLS itself would announce an orderly end
 	}
-	return context.WithValue(ctx, connKey{}, conn)
+	return context.WithValue(withPeer(ctx, conn), connKey{}, conn)
 }
 
 // resetUnlessFinished makes a response that breaks off look like a failure to an HTTP/1.0 client, such as nginx with a

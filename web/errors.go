@@ -143,6 +143,8 @@ func (s *Server) statusTable() []struct {
 		{respond.ErrOvertaken, http.StatusServiceUnavailable,
 			"Messages were evicted before they were written; try again, or ask for fewer."},
 		{errURLTooLong, http.StatusRequestURITooLong, "The URL is too long."},
+		{errAccount, http.StatusForbidden,
+			remedied("This page answers only the account that has started it, and root", s.cfg.Remedies.Account)},
 		{errHost, http.StatusForbidden,
 			remedied("This host name is not allowed", s.cfg.Remedies.Host)},
 		{errOrigin, http.StatusForbidden, "The live feed accepts connections only from the explorer's own pages."},
@@ -173,12 +175,13 @@ func (s *Server) statusTable() []struct {
 type Remedies struct {
 	Actions string // actions are disabled
 	// Each of these ends a sentence.
-	Host   string // about a host name that is not answered to
-	Memory string // about messages that were evicted
-	Paste  string // about bytes that are too many for a page
-	Queues string // about queues that cannot be listed
-	Pick   string // about a page that opens nothing
-	Single string // about a message URL that names none of several sources
+	Account string // about another local account
+	Host    string // about a host name that is not answered to
+	Memory  string // about messages that were evicted
+	Paste   string // about bytes that are too many for a page
+	Queues  string // about queues that cannot be listed
+	Pick    string // about a page that opens nothing
+	Single  string // about a message URL that names none of several sources
 	// Body is a sentence about bodies of which only a prefix was kept.
 	Body string
 }
@@ -338,7 +341,7 @@ func (s *Server) errorFormat(r *http.Request, f failure) format {
 	if api.Serves(s.relative(r.URL.Path)) {
 		return formatJSON
 	}
-	if s.beforeLogin(f) || s.cfg.Guard != nil && gate.Of(r.Context()).Role == 0 || errors.Is(f.Err, budget.ErrFull) {
+	if s.beforeLogin(f) || s.fromOtherAccount(r) || s.cfg.Guard != nil && gate.Of(r.Context()).Role == 0 || errors.Is(f.Err, budget.ErrFull) {
 		return formatText
 	}
 	accept := r.Header.Get("Accept")

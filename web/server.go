@@ -81,6 +81,8 @@ type Config struct {
 	BasePath string
 	// Redacted is the list of patterns that every source applies. The API names it, so that a client knows what is left to hide.
 	Redacted string
+	// Accounts are the local accounts that are answered, where the system tells a peer's. Nil: all.
+	Accounts []int
 	// Guard says who may see more than /healthz and /readyz. Nil: everyone.
 	Guard *access.Guard
 	// MaxQueries is how many listings and exports run at once. 0: DefaultQueries.

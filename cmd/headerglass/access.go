@@ -8,7 +8,9 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -109,6 +111,21 @@ func (f *explorerFlags) protect(ctx context.Context, page *web.Config, log *slog
 		log.Warn("messages and passwords are sent unencrypted; use --tls-cert and --tls-key for HTTPS")
 	}
 	return tlsConfig, nil
+}
+
+// localAccounts returns the accounts that the page answers, or nil for all. Loopback keeps out other machines, but not
+// the other users of this one. A proxy runs under an account of its own, and its flags say that the page is for others.
+func (f *explorerFlags) localAccounts(env environment) []int {
+	if f.login() || f.AllowAnonymous || len(f.TrustedProxy)+len(f.AllowHost) > 0 {
+		return nil
+	}
+
+	const root = 0
+	accounts := []int{root, os.Geteuid()}
+	if caller, err := strconv.Atoi(env.get("SUDO_UID")); err == nil {
+		accounts = append(accounts, caller)
+	}
+	return accounts
 }
 
 // warnOfSignOn names the settings that do not do what they seem to.

@@ -185,6 +185,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	}
 	defer sup.Close()
 	cfg := f.pageConfig(log)
+	cfg.Accounts = f.localAccounts(std.env)
 	cfg.Remedies.Single, cfg.FirstMessages = x.single, x.firstMessages
 	x.enabling.addTo(&cfg.Remedies)
 	cfg.Remedies.Body = f.bodyRemedy(x.specs)
@@ -241,9 +242,10 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 		NoExports:      f.NoExports,
 		Redacted:       f.Redact.value.String(),
 		Remedies: web.Remedies{
-			Host:   "allow it with --allow-host",
-			Memory: "raise --memory to keep more",
-			Paste:  "use headerglass decode for larger input",
+			Account: "to share it, start it with logins (--auth-file, --token-file or --oidc-issuer), or with --allow-anonymous",
+			Host:    "allow it with --allow-host",
+			Memory:  "raise --memory to keep more",
+			Paste:   "use headerglass decode for larger input",
 		},
 	}
 }

@@ -1,0 +1,117 @@
+package peer
+
+import (
+	"errors"
+	"io/fs"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/procfs"
+	"golang.org/x/sys/unix"
+)
+
+var (
+	errGone     = errors.New("the peer has closed its socket")
+	errNotFound = errors.New("no such socket")
+)
+
+// socket is what the kernel says of one end of a connection.
+type socket struct {
+	uid uint64
+	// inode is 0 once no process has the socket. Its uid may then be 0 too, whoever had it.
+	inode uint64
+}
+
+// UID returns the account that has opened the other end of conn. After any error but ErrUnknown, the peer must be
+// refused: it could have caused that error to pass unseen.
+func UID(conn *net.TCPConn) (int, error) {
+	theirs, ours := endpoint(conn.RemoteAddr()), endpoint(conn.LocalAddr())
+
+	// Netlink takes microseconds, and /proc milliseconds or more. But a sandbox may forbid netlink, and
+	// its lookup misses a socket that is bound to a device.
+	found, err := askNetlink(theirs, ours)
+	if err != nil {
+		found, err = searchProc(theirs, ours)
+	}
+
+	switch {
+	case errors.Is(err, errNotFound) && isEstablished(conn):
+		return 0, ErrUnknown
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
+		return 0, ErrUnknown
+	case err != nil:
+		return 0, err
+	case found.inode == 0:
+		return 0, errGone
+	case mayBeUnmapped(found.uid, os.ReadFile):
+		return 0, ErrUnknown
+	}
+	return int(found.uid), nil // #nosec G115 -- a uid has 32 bits
+}
+
+func endpoint(addr net.Addr) netip.AddrPort {
+	tcp, _ := addr.(*net.TCPAddr)
+	return plain(tcp.IP, uint64(tcp.Port)) // #nosec G115 -- a port
+}
+
+// plain writes an IPv4 address in the same way for sockets of both families.
+func plain(ip net.IP, port uint64) netip.AddrPort {
+	addr, _ := netip.AddrFromSlice(ip)
+	return netip.AddrPortFrom(addr.Unmap(), uint16(port)) // #nosec G115 -- a port
+}
+
+func searchProc(local, remote netip.AddrPort) (socket, error) {
+	proc, err := procfs.NewFS("/proc/self")
+	if err != nil {
+		return socket{}, err
+	}
+
+	sockets, err := proc.NetTCP()
+	if err != nil {
+		return socket{}, err
+	}
+	sockets6, err := proc.NetTCP6()
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // IPv6 may be disabled
+		return socket{}, err
+	}
+
+	for _, s := range slices.Concat(sockets, sockets6) {
+		if plain(s.LocalAddr, s.LocalPort) == local && plain(s.RemAddr, s.RemPort) == remote {
+			return socket{uid: s.UID, inode: s.Inode}, nil
+		}
+	}
+	return socket{}, errNotFound
+}
+
+// isEstablished tells a peer that is not on this machine from one that has reset the connection.
+func isEstablished(conn *net.TCPConn) (established bool) {
+	raw, err := conn.SyscallConn()
+	if err != nil {
+		return false
+	}
+
+	_ = raw.Control(func(fd uintptr) { // it fails only for a closed connection
+		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) // #nosec G115 -- a descriptor
+		established = err == nil && info.State == unix.BPF_TCP_ESTABLISHED
+	})
+	return established
+}
+
+// mayBeUnmapped reports whether uid stands for the accounts that this user namespace has no number for. Outside such a
+// namespace, the same number is the real account nobody.
+func mayBeUnmapped(uid uint64, readFile func(string) ([]byte, error)) bool {
+	overflow := "65534"
+	if configured, err := readFile("/proc/sys/kernel/overflowuid"); err == nil {
+		overflow = strings.TrimSpace(string(configured))
+	}
+	if strconv.FormatUint(uid, 10) != overflow {
+		return false
+	}
+
+	mapping, err := readFile("/proc/self/uid_map")
+	return err == nil && !slices.Equal(strings.Fields(string(mapping)), []string{"0", "0", "4294967295"})
+}
