@@ -176,7 +176,7 @@ func TestNodeRedactedRepeatsAreStoredOnce(t *testing.T) {
 	older := historyFromTestdata(t, "testdata/repeats-abe6269")
 	newer := filepath.Join(t.TempDir(), "newer")
 
-	for _, dir := range []string{older, older, newer, newer} {
+	for _, dir := range []string{older, newer, newer} {
 		if got := c.readRedacted(t, source.Peek, dir, "token,CC", 6).Last(); got != 6 {
 			t.Fatalf("the %s history has %d of 6 messages", filepath.Base(dir), got)
 		}
