@@ -98,3 +98,26 @@ func TestCommandsRefuseAnInvalidRedaction(t *testing.T) {
 		}
 	}
 }
+
+func TestNodePlanHintsHonourRedaction(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("dlq", nil)
+	a.putSecrets("dlq")
+
+	for _, c := range []struct {
+		filter, says string
+		code         int
+	}{
+		{"token = S3CR3T-1", "redacted value", exitOK},
+		{"$body.BasicProperties.Headers.token = S3CR3T-2", "redacted value", exitOK},
+		{"token != S3CR3T-1", "--accept filter", exitFailed}, // the hidden hint still cancels --yes
+		{"x-exception-message = Declined", "Did you mean", exitOK},
+	} {
+		code, out, errs := runCLIWith(t, environment{"HEADERGLASS_REDACT=token"}, "", a.args("delete", "--queue", "dlq", "-q", c.filter, "--yes")...)
+		if said := out + errs; code != c.code || !strings.Contains(said, c.says) || strings.Contains(said, "s3cr3t") {
+			t.Errorf("%s: exit code %d, want %d, %q and no secret:\n%s", c.filter, code, c.code, c.says, said)
+		}
+	}
+	a.expectOnly(map[string]int{"dlq": 3})
+}

@@ -35,7 +35,7 @@ type selector struct {
 	copies    *copyCheck
 	moved     func() movedAside // read at the first delivery, when the broker has told its name
 	restore   *restoreForecast  // of a delete
-	hinter    *sources.Hinter
+	hinter    planHinter
 	pastLimit int // matches that were read after the limit was reached
 }
 
@@ -51,8 +51,7 @@ func newSelector(ctx context.Context, q *queueRun) *selector {
 	s.moved = sync.OnceValue(func() movedAside { return readMovedAside(q.copies.journal, q.copies.moves, &q.record) })
 	s.batch = newBatch(q)
 	s.rows = newRowKeeper(q.listRules, q.Queue)
-	s.hinter = sources.NewHinter(sources.Query{Filter: q.Filter, Dialect: q.Dialect})
-	s.hinter.SetWritten(q.FilterText)
+	s.hinter = newPlanHinter(q.Request)
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
 		q.Chosen.reset()
@@ -73,7 +72,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	if s.q.Filter != nil {
 		// A hint that depended on a redacted value would tell whether a guess of it is right.
 		shown := s.q.censor.shown(s.q.filtered(m))
-		s.hinter.AddMessage(shown)
+		s.hinter.add(shown)
 		if s.batch.full() && s.q.Filter.MatchQueued(shown, s.q.Dialect, &s.scratch) == query.Yes {
 			s.pastLimit++
 		}
@@ -292,11 +291,7 @@ func (s *selector) hints(read source.Status) []string {
 	}
 
 	isPartial := s.q.partialRead(read) != ""
-	if isPartial {
-		s.hinter.StopShort()
-	}
-
-	hints := s.hinter.PlanHints(matched).Lines()
+	hints := s.hinter.lines(matched, isPartial)
 	if s.batch.full() && isPartial { // the first few messages often all match a right filter
 		return hints
 	}

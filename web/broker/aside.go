@@ -25,12 +25,18 @@ func (a *asides) add(tag uint64) {
 	a.insert(tag)
 }
 
-func (a *asides) addWrapper(tag uint64) {
+// addWrapper logs the first one of a connection, because nobody may be looking at the page of a drain.
+func (a *asides) addWrapper(tag uint64, c *Consumer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.insert(tag)
 	a.wrappers++
+	if a.wrappers == 1 {
+		c.cfg.Logger.Warn("a message is not drained and stays in the queue: it has "+uneditableWrapper, "queue", c.cfg.Queue)
+	}
 }
+
+const uneditableWrapper = "a wrapper that may repeat a redacted value and is not plain JSON, so that all of it would be lost"
 
 // insert keeps the order, because a batch's wrappers are found before its large messages.
 func (a *asides) insert(tag uint64) {
@@ -91,8 +97,7 @@ func (c *Consumer) asideNote(s *sink) string {
 
 	var notes []string
 	if wrappers > 0 {
-		notes = append(notes, fmt.Sprintf("Not drained, and left unacked in %s: %s with a wrapper that may repeat a redacted "+
-			"value and is not plain JSON, so that all of it would be lost.", c.target(), messages(wrappers)))
+		notes = append(notes, fmt.Sprintf("Not drained, and left unacked in %s: %s with %s.", c.target(), messages(wrappers), uneditableWrapper))
 	}
 	if large > 0 {
 		notes = append(notes, fmt.Sprintf("Too large for the history (over a quarter of %s), and left unacked in %s: %s.",

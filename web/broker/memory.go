@@ -10,6 +10,7 @@ import (
 
 // memoryStore keeps deliveries in the archive alone.
 type memoryStore struct {
+	c      *Consumer
 	sink   *sink
 	mode   source.Mode
 	before *delivered
@@ -25,7 +26,7 @@ type memoryStore struct {
 
 func newMemoryStore(c *Consumer, s *sink) *memoryStore {
 	m := &memoryStore{
-		sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.writer(), noStream: c.refuseNoStream(),
+		c: c, sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.writer(), noStream: c.refuseNoStream(),
 		dedup: deduplicator{before: c.delivered, sink: s},
 	}
 	if m.mode == source.Drain {
@@ -73,7 +74,7 @@ func (m *memoryStore) end(tag uint64, redelivered bool) {
 func (m *memoryStore) commit(tag uint64, redelivered bool) {
 	if m.drained != nil && m.drained.LosesWrapper() {
 		m.writer.Abort()
-		m.sink.aside.addWrapper(tag)
+		m.sink.aside.addWrapper(tag, m.c)
 		return
 	}
 

@@ -261,7 +261,7 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			continue
 		}
 		if sp.c.cfg.Mode == source.Drain && x.record.LosesWrapper(sp.redactor) {
-			sp.sink.aside.addWrapper(x.tag)
+			sp.sink.aside.addWrapper(x.tag, sp.c)
 			continue
 		}
 		var print uint64
