@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
 )
 
 func TestNodeKnownMistakeCancelsYes(t *testing.T) {
@@ -137,6 +139,16 @@ func TestNodeCompatUncheckedBCCNeedsConsent(t *testing.T) {
 		a.expectOnly(map[string]int{"dlq": others + 1})
 	})
 
+	t.Run("publish", func(t *testing.T) {
+		a, as, others := start(t)
+		file := a.saveAndPurge("backup.jsonl", map[string]int{"dlq": others + 1}, "dlq")
+
+		a.publishTo(exitFailed, "dlq", file+as, "--accept bcc", permission+`dlq"`)
+		a.expectOnly(nil)
+		a.publishTo(exitOK, "dlq", file+as+"|--accept|bcc")
+		a.expectOnly(map[string]int{"dlq": others + 1, "bystander": 1})
+	})
+
 	t.Run("the API lists the queues", func(t *testing.T) {
 		a, as, others := start(t)
 		_, err := a.ch.QueueDelete("bystander", false, false, false)
@@ -171,7 +183,7 @@ func TestNodeCompatPageAsksForBCC(t *testing.T) {
 	user.audit("bcc-plan")
 	user.hitAmong("label.tick", "Use the route with BCC, although a queue named like the routing key would get the messages too")
 	user.picture("bcc-plan")
-	user.hitAmong("button.go", fmt.Sprintf("Move %s", map[bool]string{true: "1 message", false: "201 messages"}[others == 0]))
+	user.hitAmong("button.go", "Move "+plural.Of(others+1, "message"))
 	user.reads("#step", "moved.")
 	a.untilWaiting(t, "target", others+1)
 	a.untilWaiting(t, "bystander", 1)

@@ -2,6 +2,7 @@ package action
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -32,9 +33,19 @@ func (l *lookup) refuseUnchecked(r *chosenRoute, t *target) {
 		r.needsConsent = true
 		r.warning += fmt.Sprintf(" This question ends once the user has %s.", withoutBCC(t))
 	default:
-		*r = chosenRoute{refusal: fmt.Sprintf("on the route with BCC, %s; give the user %s, or add --accept %s",
+		*r = chosenRoute{unchecked: true, refusal: fmt.Sprintf("on the route with BCC, %s; give the user %s, or add --accept %s",
 			uncheckedKey, withoutBCC(t), source.RiskBCC)}
 	}
+}
+
+// missingConsent returns the refusal of a route that needs consent, or nil.
+func (t *target) missingConsent() error {
+	for _, r := range t.routes {
+		if r.unchecked && r.refusal != "" {
+			return errors.New("nothing was sent: " + r.refusal)
+		}
+	}
+	return nil
 }
 
 func (p *queuePlan) needsBCC() bool {

@@ -72,6 +72,9 @@ func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message
 	if t.facts.Missing {
 		return nil, errors.New(t.noRoom())
 	}
+	if err := t.missingConsent(); err != nil { // a second run with consent would send the other messages again
+		return nil, err
+	}
 	p.noteUnadmitted()
 
 	if t.facts.Stream && len(plan.named(func(it *item) bool { return it.traits.nested })) > 0 {
