@@ -12,7 +12,7 @@ import (
 type historyFlags struct {
 	History            string   `placeholder:"DIR"  help:"Store messages in this directory, so that you still have them after a restart, or after headerglass drops them from memory. With --mode drain, a message is acknowledged only after it is synced to disk."`
 	HistorySize        byteSize `placeholder:"SIZE" default:"${history_size}" help:"Size limit for the histories of all sources together (${default}). At the limit, the oldest messages are deleted, unless --mode drain stored them. If nothing can be deleted, draining pauses, and further messages stay in the queue."`
-	HistoryAge         ageLimit `placeholder:"AGE"  help:"Delete messages from the history after this time (${history_age}); 0s for never. If you drain a queue with --history-age 7d, the drained messages are deleted after 7 days, even if you later restart without the flag."`
+	HistoryAge         ageLimit `placeholder:"AGE"  help:"Delete messages from the history after this time; 0s for never. By default, drained messages have no age limit, and the others have ${history_age}."`
 	HistoryDropOldest  bool     `                   help:"When the history reaches --history-size, delete the oldest messages even if --mode drain stored them. Those messages are then lost."`
 	HistoryIndexBodies bool     `help:"Add the words of message bodies to the history's index, so that searches in $$body are faster. The index then takes more disk space."`
 }

@@ -20,6 +20,10 @@ const (
 	witnessFile = apartPrefix + "manifest"
 
 	modeUnknown source.Mode = "unknown"
+
+	// formerDrainAge is the limit that releases up to abe6269 recorded for a drain that was given none. A manifest
+	// does not tell whether somebody has asked for it, so it counts as no limit.
+	formerDrainAge = 30 * 24 * time.Hour
 )
 
 var errBadManifest = errors.New(manifestFile + " is damaged")
@@ -31,8 +35,8 @@ type Source struct {
 	Mode   source.Mode
 	// Dialect is the name of the dialect that the headers are read with.
 	Dialect string
-	// DefaultAge says that nobody asked for Config.MaxAge, so that it does not apply to messages
-	// that an earlier drain stored.
+	// DefaultAge says that nobody asked for Config.MaxAge, so that it does not apply to drained
+	// messages, of which the history may have the only copy.
 	DefaultAge bool
 	// KeepAll treats the size limit in every mode as drain does: only Config.DropOldest deletes.
 	KeepAll bool
@@ -106,6 +110,11 @@ func (s *History) loadManifest(names []string) error {
 	if len(m.Runs) == 0 || m.Runs[0].First > 1 {
 		m.Runs = slices.Insert(m.Runs, 0, run{First: 1, Mode: modeUnknown, Drained: true})
 	}
+	for i := range m.Runs {
+		if m.Runs[i].MaxAge == formerDrainAge {
+			m.Runs[i].MaxAge = 0
+		}
+	}
 	m.Format = manifestFormat
 	s.manifest = m
 	return nil
@@ -130,7 +139,7 @@ func (s *History) beginRun(redaction *string) {
 	}
 	now := run{First: s.next, Mode: src.Mode, Redaction: redaction}
 	if src.Mode == source.Drain {
-		now.Drained, now.MaxAge = true, s.drainAge(m.Runs)
+		now.Drained, now.MaxAge = true, s.drainAge()
 		for i := range runs {
 			r := &runs[i]
 			if !r.Drained {
@@ -164,17 +173,10 @@ func (r run) continuedBy(next run) bool {
 		r.Redaction != nil && next.Redaction != nil && *r.Redaction == *next.Redaction
 }
 
-// drainAge returns the age limit of what this start drains. The default does not shorten the limit
-// that the last drain was given.
-func (s *History) drainAge(earlier []run) time.Duration {
-	if s.cfg.Source.DefaultAge && s.cfg.MaxAge > 0 {
-		for _, r := range slices.Backward(earlier) {
-			if r.Mode == source.Drain && (r.MaxAge == 0 || r.MaxAge > s.cfg.MaxAge) {
-				return r.MaxAge
-			} else if r.Mode == source.Drain {
-				break
-			}
-		}
+// drainAge returns the age limit of what this start drains, 0 for none.
+func (s *History) drainAge() time.Duration {
+	if s.cfg.Source.DefaultAge {
+		return 0
 	}
 	return s.cfg.MaxAge
 }

@@ -27,8 +27,8 @@ func TestManifest_RecordsTheSource(t *testing.T) {
 	start(t, dir, cfg).end(t)
 	data, err := readSmallFile(&folder{path: dir}, manifestFile)
 	const want = `{"format":1,"origin":{"nodes":["broker:5672"],"vhost":"/","queue":"q"},"dialect":"auto",` +
-		`"product":"RabbitMQ","runs":[{"first":1,"mode":"drain","redaction":"","drained":true,` +
-		`"max_age_ns":2592000000000000},{"first":3,"mode":"peek","redaction":"","drained":false}]}`
+		`"product":"RabbitMQ","runs":[{"first":1,"mode":"drain","redaction":"","drained":true},` +
+		`{"first":3,"mode":"peek","redaction":"","drained":false}]}`
 	if got := strings.Join(strings.Fields(string(data)), ""); got != want || err != nil {
 		t.Errorf("got  %s, %v\nwant %s", got, err, want)
 	}

@@ -321,7 +321,7 @@ func (s *History) beginSpoolRun(redaction string) {
 	runs := slices.DeleteFunc(slices.Clone(s.manifest.Runs), func(r run) bool { return r.First >= s.next })
 	for i := range runs {
 		if r := &runs[i]; !r.Drained {
-			r.Drained, r.MaxAge = true, s.cfg.MaxAge
+			r.Drained, r.MaxAge = true, s.drainAge()
 		}
 	}
 	runs = append(runs, run{First: s.next, Mode: modeSpool, Redaction: &redaction, Drained: true})

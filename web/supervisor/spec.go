@@ -62,8 +62,8 @@ type History struct {
 	// Dir has a subdirectory for each source. All running sources in it share MaxBytes.
 	Dir      string
 	MaxBytes int64
-	// MaxAge is the age limit, or 0 for none. If it is nil, the default applies, but not to messages
-	// that were drained earlier.
+	// MaxAge is the age limit, or 0 for none. If it is nil, the default applies, but not to drained
+	// messages.
 	MaxAge *time.Duration
 	// DropOldest deletes the oldest messages at MaxBytes even if they were drained.
 	DropOldest bool
