@@ -37,6 +37,7 @@ func releasesSince(t *testing.T, first string) []heldRelease {
 		{"694f3ea", 7},
 		{"fee19a8", 8},
 		{"84886e1", 9},
+		{"abe6269", 11},
 	}
 
 	i := slices.IndexFunc(all, func(r heldRelease) bool { return r.name == first })

@@ -25,6 +25,7 @@ func TestNodeCompatRelease_RefusalIsHonored(t *testing.T) {
 		"694f3ea": releasedRefusalName("127.0.0.1:15272", "test-TestZZRefusal"),
 		"fee19a8": releasedRefusalName("127.0.0.1:19681", "release-fee19a8"),
 		"84886e1": releasedRefusalName("127.0.0.1:20636", "release-84886e1-refusal"),
+		"abe6269": releasedRefusalName("127.0.0.1:19081", "release-abe6269-refusal"),
 	}
 	forReleasesSince(t, "6dc49e1", func(t *testing.T, release string) {
 		refusalIsHonored(t, read(t, filepath.Join("testdata/releases/refusals", release, names[release])))
