@@ -1,11 +1,12 @@
 // @ts-check
-// The Export menu counts the cut bodies when it opens, and if there is none, its links hold a download to that.
+// The Export menu counts the cut bodies when it opens, and its links allow cut bodies only after it has said that there are some.
 import { $, $$, num, on } from "./dom.js";
 import { eachList } from "./listevents.js";
 
 /** @type {HTMLDetailsElement} */
 let menu;
 const noneCut = "cut=0";
+const anyCut = "cut=any";
 
 /** The filter for the chosen rows, or "". */
 let chosen = "";
@@ -74,7 +75,7 @@ function count() {
 
   const { signal } = counting;
   say("Checking the bodies…", noneCut);
-  fetchNote("").catch(() => signal.aborted || say("The bodies could not be checked. Large ones may be cut.", ""));
+  fetchNote("").catch(() => signal.aborted || say("The bodies could not be checked. Large ones may be cut.", anyCut));
 }
 
 /**
@@ -82,11 +83,11 @@ function count() {
  * @param {HTMLAnchorElement} link
  */
 async function explainFailure(link) {
-  if (!announced) return;
+  if (!announced || announced === anyCut) return;
 
   await fetchNote(announced).catch(() => {});
   const anyway = $("#export-anyway");
-  if (anyway) Object.assign(anyway, { href: urlOf(link, ""), download: "" });
+  if (anyway) Object.assign(anyway, { href: urlOf(link, anyCut), download: "" });
 }
 
 /**

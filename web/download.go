@@ -113,7 +113,7 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	announced, err := announcementOf(r)
+	announced, err := announcementOf(r, false)
 	if err != nil {
 		return err
 	}

@@ -120,7 +120,7 @@ func (s *Server) statusTable() []struct {
 		{errBodyPrefix, http.StatusConflict,
 			"Only a prefix of this body was stored, so it cannot be downloaded as delivered."},
 		{errMoreCut, http.StatusConflict,
-			"This download would lack more of its bodies than was announced; reload the page, or leave out the parameter cut."},
+			"This download would lack parts of its bodies; set the parameter cut=any to get it all the same, or use headerglass export."},
 		{errBodyRedacted, http.StatusConflict, "This body was removed by redaction, so it cannot be downloaded."},
 		{errHeaderPrefix, http.StatusConflict,
 			"Only a prefix of this content header was stored, so it cannot be downloaded as delivered."},

@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,15 +27,19 @@ type announcement struct {
 	whole sources.Key
 }
 
-func announcementOf(r *http.Request) (announcement, error) {
+// announcementOf reads the parameters of a request. wholeByDefault makes one without them stand for cut=0.
+func announcementOf(r *http.Request, wholeByDefault bool) (announcement, error) {
 	values := r.URL.Query()
 	if !values.Has(address.CutBodies) {
+		return announcement{made: wholeByDefault}, nil
+	}
+	if values.Get(address.CutBodies) == address.AnyCutBodies {
 		return announcement{}, nil
 	}
 
 	cut, err := strconv.Atoi(values.Get(address.CutBodies))
 	if err != nil || cut < 0 {
-		return announcement{}, params.Invalid(address.CutBodies, "The parameter "+address.CutBodies+" is not a number of bodies.")
+		return announcement{}, params.Invalid(address.CutBodies, "The parameter "+address.CutBodies+" is neither a number of bodies nor "+address.AnyCutBodies+".")
 	}
 
 	a := announcement{made: true, cut: cut}
@@ -80,7 +85,7 @@ func (a announcement) lostRest(v sources.View) bool {
 // queue an exact number would be outdated before every click.
 func announce(count sources.BodyCount) url.Values {
 	if count.Cut > 0 {
-		return nil
+		return url.Values{address.CutBodies: {address.AnyCutBodies}}
 	}
 
 	values := url.Values{address.CutBodies: {"0"}}
@@ -98,7 +103,7 @@ func (s *Server) serveExportBodies(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return err
 	}
-	announced, err := announcementOf(r)
+	announced, err := announcementOf(r, false)
 	if err != nil {
 		return err
 	}
@@ -137,6 +142,12 @@ func (s *Server) serveExportBodies(w http.ResponseWriter, r *http.Request) error
 		return s.render(w, r, http.StatusOK, listing.ExportNote(s.links(&req), note))
 	}
 
+	if count.Cut > 0 {
+		note.Forms = slices.DeleteFunc(s.exportForms(&listing.List{}, 0), func(f listing.ExportForm) bool { return f.Columns })
+		parameters := r.URL.Query()
+		parameters.Set(address.CutBodies, address.AnyCutBodies)
+		note.FormsQuery = parameters.Encode()
+	}
 	frame := s.frame(&req)
 	frame.Title = "Export"
 	return s.render(w, r, http.StatusOK, listing.ExportNotePage(frame, note))

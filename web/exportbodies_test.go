@@ -62,8 +62,14 @@ func TestADownloadKeepsToItsAnnouncement(t *testing.T) {
 	f.addBodies(1, 1<<20)
 	for _, path := range []string{"/export.jsonl", "/export.zip", "/export.pcapng", "/export.parquet", "/m/1/message.zip"} {
 		f.get(path+"?"+whole).want(http.StatusConflict).wantHeader("Content-Disposition", "")
-		f.get(path).want(http.StatusOK)
+		f.get(path + "?cut=any").want(http.StatusOK)
 	}
+	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
+		f.get("/export." + format).want(http.StatusConflict).wantText("cut=any")
+		f.get("/cut-bodies?q=%24seq%3E0").wantText("/export." + format + "?cut=any&amp;q=%24seq%3E0")
+	}
+	f.get("/export.csv").want(http.StatusOK)
+	f.get("/m/1/message.zip").want(http.StatusOK)
 	f.get("/m/1/body.bin").want(http.StatusConflict)
 	f.get("/m/1").wantText("message.zip has only the first 64")
 	f.announces(whole, "That download fails")
@@ -85,8 +91,8 @@ func TestADownloadWithAnnouncedCutsSurvivesArrivals(t *testing.T) {
 
 	for stored := 5; stored < 15; stored++ {
 		announced := f.announces("", fmt.Sprintf("At least %d of %d messages", stored-4, stored))
-		if announced != "" {
-			t.Errorf("the links get %q, want no parameter", announced)
+		if announced != "cut=any" {
+			t.Errorf("the links get %q, want cut=any", announced)
 		}
 		f.addBodies(1, 1<<20)
 		f.exportsLines(announced, stored+1)
@@ -226,7 +232,7 @@ func (r interruptedRecorder) Write(b []byte) (int, error) {
 }
 
 func TestARestThatGoesDuringADownloadAbortsIt(t *testing.T) {
-	for path, want := range map[string]bool{"/export.jsonl?cut=0": true, "/m/1/body.bin": true, "/export.jsonl": false} {
+	for path, want := range map[string]bool{"/export.jsonl": true, "/m/1/body.bin": true, "/export.jsonl?cut=any": false} {
 		t.Run(path, func(t *testing.T) {
 			f := withSpareBodies(t)
 			f.addBodies(4, 1<<20)

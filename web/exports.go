@@ -58,13 +58,17 @@ func (s *Server) serveExport(f export.Format) handler {
 		var announced announcement
 		if f.Columns { // it has no bodies, and its cells must equal the list's
 			req.View = req.View.WithoutSpareBodies()
-		} else if announced, err = announcementOf(r); err != nil {
+		} else if announced, err = announcementOf(r, true); err != nil {
 			return err
 		}
-		incomplete := req.View.CoverageOf(req.Query).Remark()
+		covered := req.View.CoverageOf(req.Query)
 		req.View = req.View.At(nil) // what is evicted meanwhile is not kept
 		return s.respond.Stream(w, r, f.Memory, !f.Compressed, func(ctx context.Context, out *respond.Streamed) error {
 			over, mayCut, err := announced.check(ctx, &req, s.exportLimit(r, f))
+			if err != nil {
+				return err
+			}
+			undecided, err := req.View.CountUndecided(ctx, req.Query, over)
 			if err != nil {
 				return err
 			}
@@ -80,7 +84,7 @@ func (s *Server) serveExport(f export.Format) handler {
 				Last:       over.Last,
 				Count:      over.Count,
 				More:       over.More,
-				Incomplete: incomplete,
+				Incomplete: covered.WithTruncated(undecided.Limited).Remark(),
 			}
 			h := w.Header()
 			h.Set("Content-Type", f.Type)

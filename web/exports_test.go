@@ -490,7 +490,7 @@ func deliveryOf(m archive.Message) string {
 
 func TestExportZip(t *testing.T) {
 	f := jsonFixture(t)
-	r := f.get("/export.zip").want(http.StatusOK).wantHeader("Content-Type", "application/zip")
+	r := f.get("/export.zip?cut=any").want(http.StatusOK).wantHeader("Content-Type", "application/zip")
 	z, err := zip.NewReader(bytes.NewReader(r.body), int64(len(r.body)))
 	if err != nil {
 		t.Fatal(err)

@@ -112,6 +112,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		if covered, err = c.read(ctx, std, c.contract, endless, a.Add); err != nil {
 			return err
 		}
+		covered = covered.WithTruncated(a.Truncated)
 		if unsearched != nil {
 			*unsearched = covered.Remark()
 		}
@@ -137,7 +138,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	defer end()
 	var cut answer.CutBodies
 	view := set.View()
-	over, err := exportRange(ctx, view, q, f.Most)
+	over, limited, err := exportRange(ctx, view, q, f.Most)
 	if err != nil {
 		return err
 	}
@@ -151,7 +152,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		Sources: view.RecordedNames,
 	}
 	hints := view.Hints(ctx, q, sources.Outcome{Matched: over.Count > 0})
-	selected.Incomplete = view.CoverageOf(q).Remark()
+	selected.Incomplete = view.CoverageOf(q).WithTruncated(limited).Remark()
 	var covered sources.Coverage
 	if err := c.write(std, func(w io.Writer) error {
 		defer end() // the output may be one of the inputs, and Windows does not replace an open file
@@ -179,7 +180,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		if n < selected.Count {
 			return fmt.Errorf("%s could not be read", plural.Of(selected.Count-n, "message"))
 		}
-		covered = view.CoverageOf(q)
+		covered = view.CoverageOf(q).WithTruncated(limited)
 		return file.Close()
 	}); err != nil {
 		return err
@@ -195,14 +196,23 @@ func tooManyFor(f export.Format) error {
 }
 
 // exportRange returns the newest most matches, or all for 0. Those are only counted, which an index does
-// without reading them.
-func exportRange(ctx context.Context, view sources.View, q sources.Query, most int) (sources.Range, error) {
+// without reading them. limited is that of [sources.View.CountLimited].
+func exportRange(ctx context.Context, view sources.View, q sources.Query, most int) (over sources.Range, limited uint64, err error) {
 	if most > 0 {
-		return view.LastMatches(ctx, q, most)
+		if over, err = view.LastMatches(ctx, q, most); err != nil {
+			return over, 0, err
+		}
+		undecided, err := view.CountUndecided(ctx, q, over)
+		return over, undecided.Limited, err
 	}
+
 	n, _, err := view.Count(ctx, q, math.MaxInt64)
+	if err == nil && n.Damaged > 0 {
+		limited, err = view.CountLimited(ctx, q)
+	}
 	end := view.End()
-	return sources.Range{From: make(sources.Position, len(end)), To: end, Count: int(n.Matched & math.MaxInt)}, cmp.Or(err, ctx.Err())
+	over = sources.Range{From: make(sources.Position, len(end)), To: end, Count: int(n.Matched & math.MaxInt)}
+	return over, limited, cmp.Or(err, ctx.Err())
 }
 
 func (c *exportCmd) wrote(std stdio, what string) {

@@ -67,7 +67,7 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	case covered.Why == sources.ShortSample:
 		why = "the queue has a consumer, and was only sampled"
 	case covered.Why == sources.ShortBody:
-		why = "the bodies of the rest are truncated, so their causes are unknown; raise --body-limit"
+		why = "the bodies of the rest are truncated, or too large to decompress; raise --body-limit, or see headerglass help query"
 	case covered.Why == sources.ShortHeld && covered.Shared:
 		why = otherConsumer + " held the rest, or was taking it; run this again when it has left, " +
 			"or use query --follow to see new messages as they arrive"

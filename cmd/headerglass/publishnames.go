@@ -68,6 +68,10 @@ func recordedFor(queue string, all []parcel, empty []string, exists func(queue s
 	}
 
 	left := len(all) - names[name]
+	if left == 0 {
+		return all, names.lines(), nil
+	}
+
 	note := fmt.Sprintf("Only those recorded for %q are taken, which leaves out %s.", name, plural.Of(left, "message"))
 	return slices.DeleteFunc(all, func(p parcel) bool { return p.source != name }), append(names.lines(), note), nil
 }

@@ -545,7 +545,9 @@ func (l Links) exportAt(path string, columns bool) string {
 // CutBodies and WholeBody are the parameters that hold a download to what a page has said about its bodies.
 const (
 	CutBodies = "cut"
-	WholeBody = "whole"
+	// AnyCutBodies is the value of CutBodies that sets no limit.
+	AnyCutBodies = "any"
+	WholeBody    = "whole"
 )
 
 // ExportBodies counts the bodies that an export would cut.

@@ -416,7 +416,7 @@ var parameters = [...]Parameter{
 	{Name: "was", Meaning: "with typed: the filter that the search box showed", Pages: OnList | OnMessage},
 	{Name: "slow", Meaning: "1: fewer, larger batches", Pages: OnFeed, Values: []string{"1"}},
 	{Name: "telling", Meaning: "a header whose value rows show, to tell messages apart", Pages: OnFeed, Repeats: true},
-	{Name: CutBodies, Meaning: "fail if more bodies than this would be cut", Pages: OnExport, Number: true},
+	{Name: CutBodies, Meaning: "fail if more bodies than this would be cut: a number (0 by default), or any", Pages: OnExport},
 	{Name: WholeBody, Meaning: "with cut: also fail if the body of this message would be cut", Pages: OnExport},
 	{Name: "shown", Meaning: "a column of the list, which a CSV file gets as the list shows it", Pages: OnExport, Repeats: true},
 	{

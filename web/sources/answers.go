@@ -93,12 +93,15 @@ func (v View) EachAfter(ctx context.Context, q Query, after Position, room Room,
 // EachStored calls do for each match of q, oldest first, without completing its body from a history. The
 // message is valid during the call.
 func (v View) EachStored(ctx context.Context, q Query, do func(archive.Message) error) error {
-	r := q.whole()
+	return v.eachStored(ctx, q.Filter, q.whole(), do)
+}
+
+func (v View) eachStored(ctx context.Context, filter *query.Filter, r Request, do func(archive.Message) error) error {
 	r.Ascending = true
 	r.Limit = maxLook
 	r.Over = make(Position, len(v.members))
 	for r.Over != nil {
-		p, err := v.look(ctx, q.Filter, r)
+		p, err := v.look(ctx, filter, r)
 		for i := 0; i < len(p.Messages) && err == nil; i++ {
 			err = do(p.Messages[i])
 		}

@@ -25,7 +25,7 @@ const (
 	ShortExport  Shortfall = "export"  // the source is an export that is marked as incomplete
 	ShortStale   Shortfall = "stale"   // the queue has changed since it was read, or may have
 
-	// ShortBody is for causes only: failures are recorded beyond the stored part of their bodies.
+	// ShortBody is for an answer that needs more of some bodies than is stored or decompressed.
 	ShortBody Shortfall = "truncated"
 )
 
@@ -57,7 +57,7 @@ func (c *Coverage) TimedOut(searched uint64) {
 	c.Searched, c.Why = min(c.Searched, searched), ShortOfTime
 }
 
-// WithTruncated returns the coverage of causes that leave out so many messages with truncated bodies.
+// WithTruncated returns the coverage of an answer that leaves out so many messages for the reason ShortBody.
 func (c Coverage) WithTruncated(messages uint64) Coverage {
 	if messages > 0 && c.Why == "" {
 		c.Why = ShortBody

@@ -20,6 +20,8 @@ type Failures struct {
 	Matched, Failed, Other uint64
 	// Truncated and Unrecorded are those of [query.Causes].
 	Truncated, Unrecorded uint64
+	// Undecided counts the messages that may match too.
+	Undecided uint64
 	// Axis is the time that each group's bars cover.
 	Axis     query.Axis
 	Coverage Coverage
@@ -108,7 +110,7 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 	}
 	found := Failures{
 		Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other,
-		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Axis: axis,
+		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Undecided: causes.Damaged, Axis: axis,
 	}
 	for cause, g := range causes.Groups {
 		example := Key{Seq: g.Example}

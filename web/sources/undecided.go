@@ -11,9 +11,12 @@ import (
 
 // UndecidedCount counts the messages that may match a filter, and that an export leaves out.
 type UndecidedCount struct {
-	// Cut messages are stored with a part of their body, so another reading may decide them.
+	// Limited is that of [View.CountLimited].
+	Limited uint64
+	// Cut of those are stored with a part of their body, so another reading may decide them.
 	Cut int
-	// Unreadable are the others: their headers are damaged, or their body is in an unknown encoding or not JSON.
+	// Unreadable are all that are not cut: their headers are damaged, or their body is in an unknown encoding, too large
+	// to decompress or not JSON.
 	Unreadable int
 	// CutIn names the sources of the cut messages. Largest is the whole size of their largest body.
 	CutIn   []string
@@ -41,8 +44,8 @@ func (v View) CountUndecided(ctx context.Context, q Query, over Range) (count Un
 	for r.Under != nil && err == nil {
 		err = v.lookNow(ctx, q.Filter, r, func(p Page) {
 			for _, m := range p.Messages {
-				if q.Filter.Match(m, cmp.Or(q.Dialect, v.DialectOf(m)), &scratch) == query.Damaged {
-					count.add(v, m)
+				if dialect := cmp.Or(q.Dialect, v.DialectOf(m)); q.Filter.Match(m, dialect, &scratch) == query.Damaged {
+					count.add(v, m, q.Filter.StopsAtLimit(m, dialect, &scratch))
 				}
 			}
 			r.Under = p.Next
@@ -51,8 +54,11 @@ func (v View) CountUndecided(ctx context.Context, q Query, over Range) (count Un
 	return count, err
 }
 
-func (c *UndecidedCount) add(v View, m archive.Message) {
-	if !IsCut(m) || m.Marks().Damaged {
+func (c *UndecidedCount) add(v View, m archive.Message, limited bool) {
+	if limited {
+		c.Limited++
+	}
+	if !limited || !IsCut(m) {
 		c.Unreadable++
 		return
 	}
@@ -63,3 +69,25 @@ func (c *UndecidedCount) add(v View, m archive.Message) {
 		c.CutIn = append(c.CutIn, name)
 	}
 }
+
+// CountLimited counts the messages that an answer to q lacks because of headerglass's own limits on bodies: the filter
+// cannot decide them, or they match and one of the values cannot be read. It reads every match again, so call it only
+// for an answer that has met such a message, or may have.
+func (v View) CountLimited(ctx context.Context, q Query, values ...*query.Operand) (n uint64, err error) {
+	r := q.whole()
+	r.IncludeDamaged = true
+
+	var scratch query.Scratch
+	err = v.eachStored(ctx, q.Filter, r, func(m archive.Message) error {
+		dialect := cmp.Or(q.Dialect, v.DialectOf(m))
+		unread := func(o *query.Operand) bool { return o != nil && o.StopsAtLimit(m, dialect, &scratch) }
+		if q.Filter.StopsAtLimit(m, dialect, &scratch) || slices.ContainsFunc(values, unread) {
+			n++
+		}
+		return nil
+	})
+	return n, err
+}
+
+// GroupsByBodyField reports whether By may be unreadable, which [View.Failures] does not tell.
+func (q *Query) GroupsByBodyField() bool { return q.By != nil && q.By.ReadsBodyField() }

@@ -95,6 +95,11 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon, newGroupExplanation),
 		}
 	})
+	if found.Undecided > 0 || req.Query.GroupsByBodyField() {
+		if found.Coverage, err = withLimited(r.Context(), &req, found.Coverage, req.Query.By); err != nil {
+			return err
+		}
+	}
 	hints := req.View.Hints(r.Context(), req.Query, sources.Outcome{Matched: found.Matched > 0})
 	return Write(w, &failureGroups{
 		groups, found.Matched, found.Failed, found.Other, found.Truncated, found.Unrecorded,

@@ -21,6 +21,7 @@ type pageEnd struct {
 	Next       string   `json:"next"` // the cursor of the next page; "" after the last
 	End        string   `json:"end"`  // as "after", it lists what arrives later
 	Evicted    uint64   `json:"evicted"`
+	Damaged    uint64   `json:"damaged,omitempty"`    // as in listingEnd
 	Unreadable uint64   `json:"unreadable,omitempty"` // as in listingEnd
 	Coverage   coverage `json:"coverage"`
 	// Dialects has the dialect that reads each source on the page, by the "source" of its messages.
@@ -41,7 +42,7 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	end := pageEnd{
 		Next: string(a.Parser.Next(r.Context(), &req, &p)), End: string(req.CursorAbove(req.View.End())),
-		Unreadable: p.Unreadable, Coverage: newCoverage(covered), Dialects: map[string]string{},
+		Damaged: p.Damaged, Unreadable: p.Unreadable, Coverage: newCoverage(covered), Dialects: map[string]string{},
 		hinted: hintFor(r, &req, p.Matched, p.Damaged),
 	}
 	for _, m := range p.Messages {

@@ -35,6 +35,8 @@ type Server struct {
 	// Flush is called after each page. Sourced is called before a page with messages of several sources.
 	Flush   func() error
 	Sourced func()
+
+	metUndecided bool // a page of the list has
 }
 
 // remoteCoverage is the API's form of sources.Coverage.
@@ -58,7 +60,11 @@ func (c remoteCoverage) local() sources.Coverage {
 func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	s.Parameters = withHintParameters(s.Parameters, &a.Query)
 	if a.Lists() {
-		return s.list(ctx, a)
+		covered, err := s.list(ctx, a)
+		if err != nil || covered.Why != "" || a.hasEnough() {
+			return covered, err
+		}
+		return s.withLimited(ctx, a, covered)
 	}
 	var got struct {
 		Count, Undecided, Other uint64
@@ -140,6 +146,7 @@ type remotePage struct {
 	Next, End  string
 	Hint       string
 	Evicted    uint64
+	Damaged    uint64
 	Unreadable uint64
 	Coverage   remoteCoverage
 	Dialects   map[string]string
@@ -153,6 +160,7 @@ func (s *Server) list(ctx context.Context, a *Answer) (covered sources.Coverage,
 	for cursor := "0"; ; {
 		page, err := s.page(ctx, a, cursor)
 		a.Unreadable = max(a.Unreadable, page.Unreadable)
+		s.metUndecided = s.metUndecided || page.Damaged > 0
 		switch {
 		case errors.Is(err, ErrEnough) && !sorted:
 			return sources.Coverage{}, nil // what was not read comes after these

@@ -24,6 +24,7 @@ type Decoder struct {
 	// undecompressed is the last body without its base64, or nil if a compression was removed from it.
 	undecompressed []byte
 	inflated       bytes.Buffer // what was unpacked only to recognize raw deflate
+	limited        bool
 }
 
 // tokenizer reads one JSON text.
@@ -59,6 +60,15 @@ func (d *Decoder) Decompress(b Stored) Text {
 // the texts say nothing about its content.
 func (d *Decoder) Texts(b Stored) (texts []Text, opaque bool) { return d.decode(b, true) }
 
+// Limited reports whether the content of the last body is not whole only because of a limit: a part of the body is not
+// stored, or it has more inside than is unpacked.
+func (d *Decoder) Limited() bool { return d.limited }
+
+// MayBeJSON reports whether a text that is not whole can be the beginning of JSON.
+func (d *Decoder) MayBeJSON(text Text) bool {
+	return len(bytes.TrimSpace(text.Bytes)) == 0 || d.isJSON(text)
+}
+
 func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque bool) {
 	if c := &d.declared; c.contentEncoding != string(b.ContentEncoding) || c.contentType != string(b.ContentType) {
 		name, mediaType := string(b.ContentEncoding), string(b.ContentType)
@@ -68,13 +78,14 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 	text, left := b.Text, d.declared.codings
 	undone := text // what the last layer held that accounts for a declared name
 	layers := d.unwrapper.unwrap(b.Bytes, left, throughBase64)
-	decompressed := false
+	decompressed, damaged := false, false
 	for _, layer := range layers {
 		if layer.Format == formatBase64 {
 			texts = append(texts, text)
 		} else {
 			decompressed = true
 		}
+		damaged = damaged || layer.isDamaged(text.Whole)
 		text = Text{layer.Inside, text.Whole && !layer.More && layer.Err == nil}
 		if layer.Format != formatBase64 || left.base64 {
 			undone = text
@@ -90,6 +101,8 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 		opaque = left.unknown > 0 || left.base64 || (left.compressions > 0 && undone.Whole && !utf8.Valid(undone.Bytes))
 	}
 	opaque = opaque || hasUnsupportedSignature(text.Bytes)
+
+	d.limited = !text.Whole && !damaged && !opaque
 
 	d.undecompressed = text.Bytes
 	if decompressed {

@@ -239,3 +239,15 @@ func (l Layer) Damage() string {
 	}
 	return l.Err.Error()
 }
+
+// isDamaged reports whether the layer ends early through a fault of its data. whole says that all of that was there.
+func (l Layer) isDamaged(whole bool) bool {
+	switch {
+	case l.Err == nil, errors.Is(l.Err, zstd.ErrWindowSizeExceeded), errors.Is(l.Err, zstd.ErrDecoderSizeExceeded):
+		return false
+	case whole:
+		return true
+	}
+	// Base64 that is cut within a group of four digits is reported as corrupt.
+	return l.Format != formatBase64 && !errors.Is(l.Err, io.ErrUnexpectedEOF) && !errors.Is(l.Err, io.EOF)
+}

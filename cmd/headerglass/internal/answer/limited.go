@@ -1,0 +1,78 @@
+package answer
+
+import (
+	"context"
+	"encoding/json"
+	"net/url"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// hasEnough reports whether a list is complete whatever else would match.
+func (a *Answer) hasEnough() bool { return a.Rows > 0 && a.listed == a.Rows && len(a.Order) == 0 }
+
+// decidingValues returns the values that decide what is in the answer. A sort key does only if the list is cut.
+func (a *Answer) decidingValues() (values []*query.Operand) {
+	switch {
+	case a.Top != nil:
+		return []*query.Operand{a.Top}
+	case a.Failures && a.By != nil:
+		return []*query.Operand{a.By}
+	case !a.Lists() || a.Rows == 0:
+		return nil
+	}
+
+	for _, term := range a.Order {
+		values = append(values, term.By)
+	}
+	return values
+}
+
+// addLimited adds the messages of v that the limits on bodies have left undecided. met says that v has undecided ones.
+func (a *Answer) addLimited(ctx context.Context, v sources.View, met bool) error {
+	if a.hasEnough() {
+		a.Truncated = 0
+		return nil
+	}
+	if !met && !a.GroupsByBodyField() {
+		return nil
+	}
+
+	limited, err := v.CountLimited(ctx, a.Query, a.decidingValues()...)
+	a.Truncated += limited
+	return err
+}
+
+// withLimited completes the coverage of a list. Its pages tell only that they have met undecided messages, and not why.
+func (s *Server) withLimited(ctx context.Context, a *Answer, covered sources.Coverage) (_ sources.Coverage, err error) {
+	if s.metUndecided {
+		if covered, a.Undecided, err = s.coverageOf(ctx, "count", url.Values{}); err != nil {
+			return covered, err
+		}
+	}
+
+	for _, value := range a.decidingValues() {
+		if a.Unreadable > 0 && covered.Why == "" && err == nil {
+			covered, _, err = s.coverageOf(ctx, "values", url.Values{"of": {value.String()}, "limit": {"1"}})
+		}
+	}
+	return covered, err
+}
+
+func (s *Server) coverageOf(ctx context.Context, route string, more url.Values) (covered sources.Coverage, undecided uint64, err error) {
+	resp, err := s.get(ctx, route, more)
+	if err != nil {
+		return covered, 0, err
+	}
+	defer func() { _ = resp.Body.Close() }()
+
+	var got struct {
+		Undecided uint64
+		Coverage  *remoteCoverage
+	}
+	if err := json.NewDecoder(resp.Body).Decode(&got); err != nil || got.Coverage == nil {
+		return covered, 0, s.notAnExplorer()
+	}
+	return got.Coverage.local(), got.Undecided, nil
+}
