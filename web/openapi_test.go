@@ -130,7 +130,7 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	holds("/api/values?of=a[", 400)
 	holds("/api/values?of=long", 200)
 	asked["/api/messages.jsonl"], asked["/s/{source}/api/messages.jsonl"] = true, true // it is not JSON
-	f.cfg.Actions = &action.Desk{Borrow: func(context.Context, string) (action.Broker, string, func(), error) {
+	f.cfg.Actions = &action.Desk{Borrow: func(context.Context, string, func() bool) (action.Broker, string, func(), error) {
 		return nil, "", nil, errors.New("no broker")
 	}}
 	if _, err := f.cfg.Actions.Plan("orders", action.Request{Verb: action.Delete}); err != nil {

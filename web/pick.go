@@ -89,7 +89,10 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		}
 	case do == "copy":
 		look = Look{VHost: look.VHost, Exchange: form.Get("exchange"), Key: form.Get("key")}
-		name, err = s.openChecked(r.Context(), look)
+		name, err = s.openCopy(r.Context(), look, form.Has("anyway"))
+		if _, asks := errors.AsType[copyQuestion](err); asks {
+			return s.queuesPage(w, r, look, true, err)
+		}
 	default:
 		return params.Invalid("form", "The form data is not valid.")
 	}
@@ -204,6 +207,30 @@ func disturbs(checked source.Preflight) bool {
 	return checked.Consumers == 0 && slices.ContainsFunc(checked.Findings, func(f source.Finding) bool {
 		return f.Verdict == source.Warn && f.Known && !f.Accepted
 	})
+}
+
+// copyQuestion is the refusal of a copy that the user may overrule.
+type copyQuestion struct{ source.Preflight }
+
+func (q copyQuestion) Error() string { return q.Refusal }
+
+// openCopy accepts only the risks that the dialog asks about.
+func (s *Server) openCopy(ctx context.Context, l Look, anyway bool) (name string, err error) {
+	checked, err := s.preflight(ctx, l)
+	switch {
+	case err != nil:
+		return "", err
+	case checked.Verdict == source.Refuse && !checked.CopyConfirmable():
+		return "", &sentenceError{errPick, checked.Refusal}
+	case checked.Verdict == source.Refuse && !anyway:
+		return "", copyQuestion{checked}
+	}
+
+	for _, f := range checked.Refused() {
+		l.AcceptMandatory = l.AcceptMandatory || f.Risk == source.RiskMandatory
+		l.AcceptAlternate = l.AcceptAlternate || f.Risk == source.RiskAlternate
+	}
+	return s.cfg.Pick.Open(l)
 }
 
 // openChecked opens a source unless the preflight check refuses it.

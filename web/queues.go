@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
@@ -27,6 +28,8 @@ type Look struct {
 	AcceptCount bool
 
 	Exchange, Key string // for copies; Queue is empty
+	// AcceptMandatory and AcceptAlternate accept those risks of a copy.
+	AcceptMandatory, AcceptAlternate bool
 }
 
 // Picker opens and ends sources. Its errors are plain sentences.
@@ -95,6 +98,10 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 			WhileShown: rules.WhileShown, Then: pageOfSource(r.FormValue("then")),
 		}
 		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
+		if question, asks := errors.AsType[copyQuestion](failed); asks {
+			p.Preflight = question.Preflight
+			failed = nil
+		}
 		if look != "" {
 			found, err := s.queue(r.Context(), asked)
 			if err == nil {

@@ -23,7 +23,7 @@ func TestEveryRouteHasItsRole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	desk := &action.Desk{Borrow: func(context.Context, string) (action.Broker, string, func(), error) {
+	desk := &action.Desk{Borrow: func(context.Context, string, func() bool) (action.Broker, string, func(), error) {
 		return nil, "", nil, errors.ErrUnsupported
 	}}
 	f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Guard, c.Actions = guard, desk })

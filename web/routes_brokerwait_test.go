@@ -64,7 +64,7 @@ func (b *hangingBroker) configure(c *Config, _ *archiveConfig) {
 	c.Preflight = func(ctx context.Context, _ Look) (source.Preflight, error) {
 		return source.Preflight{}, b.call(ctx, "Preflight")
 	}
-	c.Actions = &action.Desk{Borrow: func(context.Context, string) (action.Broker, string, func(), error) {
+	c.Actions = &action.Desk{Borrow: func(context.Context, string, func() bool) (action.Broker, string, func(), error) {
 		_ = b.block("Borrow")
 		return nil, "", nil, context.DeadlineExceeded
 	}}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -34,6 +33,7 @@ type actionFlags struct {
 
 	everyQueue    bool        // --dead-letters
 	severalQueues bool        // --queue is repeated
+	named         []string    // the queues of --queue
 	line          commandLine // of a redrive
 }
 
@@ -79,7 +79,6 @@ func (c *redriveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, lin
 		}
 		c.Queue = nil
 		c.everyQueue = true
-		c.Management.value = cmp.Or(c.Management.value, managementAuto)
 	}
 	edits, err := action.ParseEdits(c.Set, c.Unset)
 	if err != nil {
@@ -119,6 +118,7 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 	q, err := compileFlags(std, f.text(rangeFlags{}))
 	f.Queue = distinctNames(f.Queue)
 	f.severalQueues = len(f.Queue) > 1
+	f.named = f.Queue
 	switch {
 	case len(f.Queue) == 0 && !f.everyQueue && f.urlForm:
 		f.vhost = f.Vhost
@@ -196,6 +196,9 @@ func (f *actionFlags) act(
 	if err != nil && !f.severalQueues { // a plan over several queues reports each that it cannot read
 		return err
 	}
+	consent := &readConsent{std: std, named: f.named}
+	cfg.Prompt = consent.prompt()
+	cfg.JournalDir = r.Journal
 	cfg.RefusalDir = refusalDir(std.env)
 	cfg.Name = "headerglass " + string(r.Verb)
 	if _, _, err := cfg.Location(); err != nil {
@@ -238,6 +241,9 @@ func (f *actionFlags) act(
 		if name := broker.NearestQueue(ctx, cfg, r.To); name != "" {
 			report.Lines = append(report.Lines, fmt.Sprintf("There is no queue %q; did you mean %q?", r.To, name))
 		}
+	}
+	if err == nil && consent.declined.Load() { // a plan over several queues has left one out
+		err = exitCode(exitFailed)
 	}
 	err = conclude(std, r.Verb, report, err)
 	printLines(std.out, f.line.offerRest(report, std.env))
@@ -304,20 +310,10 @@ func confirmPlan(ctx context.Context, std stdio, p *action.Plan) error {
 		return usageError{"there is no terminal to confirm on; add --yes"}
 	}
 	_, _ = fmt.Fprintf(std.out, "%s%s %s? [y/N] ", strings.ToUpper(string(p.Verb[:1])), p.Verb[1:], plural.Of(p.Count, "message"))
-	typed := make(chan string, 1)
-	go func() { // it may outlive the question, but not the process
-		line, _ := bufio.NewReader(in).ReadString('\n')
-		typed <- strings.ToLower(strings.TrimSpace(line))
-	}()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case line := <-typed:
-		if line == "y" || line == "yes" {
-			return nil
-		}
+	if typedYes(ctx, in) {
+		return nil
 	}
-	return exitCode(exitFailed)
+	return cmp.Or(ctx.Err(), error(exitCode(exitFailed)))
 }
 
 // localUser is who runs this process.

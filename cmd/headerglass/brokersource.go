@@ -34,6 +34,7 @@ type brokerSource struct {
 
 	followMode source.Mode   // Peek or Copy; empty: whichever leaves the queue's consumers alone
 	needs      func() int    // see answer.Reading; nil: every message
+	counted    func(uint64)  // see answer.Reading
 	dropped    *atomic.Int64 // nil until a broker is read
 }
 
@@ -56,12 +57,13 @@ func (f *accessToBroker) config(ctx context.Context, stderr io.Writer) broker.Co
 // firstConfig returns an error beside the configuration if the search for the management API could not connect.
 func (f *accessToBroker) firstConfig(ctx context.Context, stderr io.Writer) (broker.Config, error) {
 	log := slog.New(warnings{stderr})
-	management, err := resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
-	guessed := f.Management.value == managementAuto && management != ""
+	named := cmp.Or(f.Management.value, managementAuto)
+	management, err := resolveManagement(ctx, named, &f.connectionFlags, log)
+	guessed := named == managementAuto && management != ""
 
 	cfg := broker.Config{
 		Mode: source.Peek, Scan: broker.ScanWhole, AcceptRedeliveryCount: f.AcceptRedeliveryCount, Accept: f.Accept,
-		ManagementURL: management, SeekManagement: f.Management.value == "" || guessed,
+		ManagementURL: management, SeekManagement: guessed,
 		Remedies: brokerRemedies(), Logger: log, Version: buildVersion(debug.ReadBuildInfo()),
 	}
 	f.connect(&cfg, f.Management)
@@ -112,9 +114,6 @@ func (f *brokerSource) read(
 	if err := checkRisks(f.Accept); err != nil {
 		return sources.Coverage{}, err
 	}
-	if f.DeadLetters || f.followMode == source.Copy || slices.ContainsFunc(f.Queue, isPattern) {
-		f.Management.value = cmp.Or(f.Management.value, managementAuto)
-	}
 	cfg, err := f.firstConfig(ctx, std.err)
 	if err != nil && f.DeadLetters {
 		return sources.Coverage{}, cannotFindDeadLetters(err)
@@ -130,18 +129,30 @@ func (f *brokerSource) read(
 	if f.Window.messages > 0 {
 		cfg.Window, cfg.Scan = f.Window.messages, broker.ScanNever
 	}
+	journal, _ := f.journalDir(std.env) // without one, only the queues show twins
+	consent := &readConsent{std: std, named: literalNames(f.Queue)}
+	cfg.JournalDir = journal
+	cfg.Prompt = consent.prompt()
 	meter := readMeter{w: unscrubbed(std.err), terminal: isTerminal(std.err), quiet: follow, said: time.Now()}
 	defer meter.clear()
-	reading := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Needs: f.needs, Progress: meter.show}
+	reading := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Needs: f.needs, Counted: f.counted}
+	reading.Progress = func(s source.Status) {
+		onlyCounts := f.counted != nil && s.Mode == source.Peek
+		if !onlyCounts && !consent.asking.Load() {
+			meter.show(s)
+		}
+	}
 	reading.Redact = planRedaction(std)
 	found, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
 	queues := found.list
 	reading.Rules = found.rules
-	journal, _ := f.journalDir(std.env) // without one, only the queues show twins
 	reading.Twins = found.newTwins(cfg, journal)
 	reading.Skipped = func(notes []string) {
 		meter.clear()
 		printNotes(std.err, notes)
+	}
+	notRead := func(queue string, err error) {
+		reading.Skipped([]string{fmt.Sprintf("queue %q was not read: %v", queue, err)})
 	}
 
 	switch one := &reading.Config; {
@@ -172,10 +183,18 @@ func (f *brokerSource) read(
 			enough = err != nil
 			return err
 		}
-		covered, err := reading.RunAll(ctx, queues, func(queue string, err error) {
-			meter.clear()
-			printLines(std.err, []string{fmt.Sprintf("headerglass: queue %q was not read: %v", queue, err)})
+		running, stop := context.WithCancelCause(ctx)
+		defer stop(nil)
+		covered, err := reading.RunAll(running, queues, func(queue string, err error) {
+			if consent.declined.Load() {
+				stop(err)
+			} else {
+				notRead(queue, err)
+			}
 		})
+		if consent.declined.Load() {
+			return covered, context.Cause(running)
+		}
 		var unmatched []string
 		if !enough && ctx.Err() == nil {
 			unmatched = reading.Twins.Unmatched()
@@ -187,6 +206,10 @@ func (f *brokerSource) read(
 		return covered, asUsage(err)
 	}
 	covered, err := reading.Run(ctx)
+	if queue := reading.Config.Queue; broker.LacksConsent(err) && !consent.isNamed(queue) {
+		notRead(queue, err)
+		return sources.Coverage{Why: sources.ShortWindow, Refused: true}, nil
+	}
 	return covered, asUsage(err)
 }
 

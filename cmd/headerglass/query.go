@@ -33,7 +33,7 @@ type queryCmd struct {
 	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Headers, properties and body fields to sort by, such as tenant,retries:desc. The suffix :desc sorts in descending order. By default the oldest message comes first." env:"-"`
 	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages. With --top or --failures, print at most N values or causes."`
 
-	Count    bool   `group:"Answer:" xor:"answer" help:"Print the number of matching messages."`
+	Count    bool   `group:"Answer:" xor:"answer" help:"Print the number of matching messages. Without a filter or a time range, a named queue is counted without being read."`
 	Top      string `group:"Answer:" xor:"answer" placeholder:"PATH" help:"Print the values of this header, property or body field with their counts, the most frequent first."`
 	Failures bool   `group:"Answer:" xor:"answer" help:"Print the causes of failed messages with their counts."`
 	By       string `group:"Answer:" placeholder:"PATH" help:"With --failures, group by the values of this header, property or body field." env:"-"`
@@ -233,6 +233,9 @@ func (c *queryCmd) ask(
 	case c.named() > 0:
 		p.Sourced = c.several()
 		c.needs = a.Needs
+		if !c.DeadLetters { // which leaves out twins, and so must see each message
+			c.counted = a.Counter()
+		}
 		covered, err := c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
 			if c.Follow {
 				a.AdvanceClock()

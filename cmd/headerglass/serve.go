@@ -25,7 +25,6 @@ type sourceFlags struct {
 	historyFlags    `group:"Storage:"`
 	spoolFlags
 
-	asks           bool // the page may consent to a read that counts as a delivery, or of a queue in use
 	modeGiven      bool // Mode is the user's choice, and not the default
 	holdGiven      bool // the same for Hold
 	seekManagement bool // the management API was neither named nor turned off, so a URL in Management is a guess
@@ -207,6 +206,8 @@ func (c *sourceFlags) ofQueue(q string) supervisor.Spec {
 		cfg.Mode = source.Copy
 	case "peek":
 		cfg.Adaptive = !c.modeGiven
+	case "snapshot":
+		cfg.ModeConsents = true
 	}
 	return c.spec(cfg, "amq.default", q)
 }
@@ -228,7 +229,7 @@ func (c *sourceFlags) spec(cfg broker.Config, exchange, key string) supervisor.S
 func (c *sourceFlags) config() broker.Config {
 	cfg := broker.Config{
 		Snapshot:              c.Mode == "snapshot",
-		Asks:                  c.asks,
+		Asks:                  true,
 		Hold:                  c.Hold,
 		HoldsAlone:            c.holdGiven || (c.modeGiven && c.Mode == "peek"), // a queue opened on the page is always Adaptive
 		Prefetch:              c.Prefetch,
@@ -249,22 +250,20 @@ func (c *sourceFlags) config() broker.Config {
 func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form urlForm) error {
 	c.warnOfIgnoredSpool(std.err)
 	pickImplied := bool(form) && c.applyURLForm()
-	log, asks := c.logger(std.err), c.asks || c.Pick
+	log := c.logger(std.err)
 	var unconnected error
 	contacted := false
-	urlGiven := flagGiven(kctx, std.env, "amqp")
 	urlInEnv := std.env.get("HEADERGLASS_AMQP") != "" && !typed(kctx, "amqp")
 	stopsAtTypo := isTerminal(std.err) && (bool(form) || c.ExitOnError)
 	complete := func(f *sourceFlags) {
 		// With --amqp alone, a source that needs the API keeps the exit code that scripts know.
 		mayWait := (f.Management.value == managementAuto || urlInEnv) && !c.ExitOnError
-		if f.DeadLetters || f.copiesQueues() || (urlGiven && slices.ContainsFunc(f.Queue, isPattern)) {
+		if f.DeadLetters || f.copiesQueues() || slices.ContainsFunc(f.Queue, isPattern) {
 			f.Management.value = cmp.Or(f.Management.value, managementAuto)
 		}
 		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")
 		f.holdGiven = f.holdGiven || flagGiven(kctx, std.env, "hold")
 		f.refusalDir = refusalDir(std.env)
-		f.asks = asks || (f.DeadLetters && c.private())
 
 		contacted = contacted || f.Management.value == managementAuto
 		f.seekManagement = f.Management.value == "" || f.Management.value == managementAuto
@@ -377,6 +376,7 @@ func brokerRemedies() broker.Remedies {
 		NoStream:    "read it with --queue and without --offset",
 		Offset:      "restart with a higher --offset",
 		Binding:     "exclude it with other --binding keys",
+		Count:       "give it the configure permission, or add a filter to count by reading",
 		ScanMemory:  "restart with a larger --memory, or with --history DIR and enough --history-size",
 		HistoryFull: "restart with a larger --history-size, another --history directory, or --history-drop-oldest",
 		HistorySize: "Raise --history-size to store them.",

@@ -151,3 +151,29 @@ func TestHelpFitsATerminal(t *testing.T) {
 		t.Errorf("got exit code %d and %s, want labelled lines and no link targets", code, screen)
 	}
 }
+
+func TestNodeAReadOfAQueueInUseAsksOnATerminal(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("work", nil, waitingJobs, symfonyJob)
+	const question = "Read its waiting messages? [y/N]"
+	count := a.args("query", "--queue", "work", "--count", "-q", "$message_id IS NOT NULL")
+	remove := a.args("delete", "--queue", "work", "--all", "--yes")
+
+	for _, c := range []struct {
+		args        []string
+		typed, says string
+		code, left  int
+	}{
+		{count, "n\n", "--accept shared-queue", exitFailed, waitingJobs},
+		{remove, "\n", "--accept shared-queue", exitFailed, waitingJobs},
+		{count, "y\n", "10\r\n", exitOK, waitingJobs},
+		{remove, "y\n", "Journal id", exitOK, 0},
+	} {
+		code, screen := onTerminal(t, c.typed, c.args...)
+		if code != c.code || strings.Count(screen, question) != 1 || !strings.Contains(screen, c.says) {
+			t.Errorf("%s, %q: exit code %d: %s", c.args[0], c.typed, code, screen)
+		}
+		a.untilWaiting(t, "work", c.left)
+	}
+}

@@ -98,11 +98,8 @@ func (l commandLine) namesSource() bool {
 	return l.has("queue", "stream", "super-stream", "exchange", "dead-letters")
 }
 
-// useURLForm sets the defaults of that form for a command that ends by itself.
-func (f *accessToBroker) useURLForm() {
-	f.urlForm = true
-	f.Management.value = cmp.Or(f.Management.value, managementAuto)
-}
+// useURLForm tells a command that ends by itself that it was given that form.
+func (f *accessToBroker) useURLForm() { f.urlForm = true }
 
 // askForQueue answers a URL without a queue as the page does: it lists the dead-letter queues, and reads none.
 func (f *accessToBroker) askForQueue(ctx context.Context, stderr io.Writer, takesAll bool) error {
@@ -143,7 +140,6 @@ func (f *accessToBroker) askForQueue(ctx context.Context, stderr io.Writer, take
 // applyURLForm sets the defaults of that form, and reports whether it has turned --pick on.
 func (c *serveCmd) applyURLForm() (pickImplied bool) {
 	c.Management.value = cmp.Or(c.Management.value, managementAuto)
-	c.asks = c.private()
 	pickImplied = !c.Pick && c.private() && c.Config == ""
 	c.Pick = c.Pick || pickImplied
 	return pickImplied

@@ -46,15 +46,15 @@ func expanded(parser *kong.Kong, args []string) []string {
 
 func TestURLFormImpliesPickOnlyOnAPrivatePage(t *testing.T) {
 	t.Parallel()
-	for line, want := range map[string]struct{ pick, asks bool }{
-		"amqp://h":                                   {true, true},
-		"serve --listen localhost:1 amqp://h":        {true, true},
-		"amqp://h q":                                 {true, true},
-		"amqp://h --allow-host hg.example":           {},
-		"amqp://h --trusted-proxy 10.0.0.0/8":        {},
-		"amqp://h --token-file main.go":              {},
-		"amqp://h --listen :8080 --allow-anonymous":  {},
-		"--amqp amqp://h --queue q --management off": {},
+	for line, want := range map[string]bool{
+		"amqp://h":                                   true,
+		"serve --listen localhost:1 amqp://h":        true,
+		"amqp://h q":                                 true,
+		"amqp://h --allow-host hg.example":           false,
+		"amqp://h --trusted-proxy 10.0.0.0/8":        false,
+		"amqp://h --token-file main.go":              false,
+		"amqp://h --listen :8080 --allow-anonymous":  false,
+		"--amqp amqp://h --queue q --management off": false,
 	} {
 		var c cli
 		parser, err := newParser(&c, nil)
@@ -68,8 +68,8 @@ func TestURLFormImpliesPickOnlyOnAPrivatePage(t *testing.T) {
 		if form {
 			c.Serve.applyURLForm()
 		}
-		if c.Serve.Pick != want.pick || c.Serve.asks != want.asks {
-			t.Errorf("%s: pick %t, asks %t", line, c.Serve.Pick, c.Serve.asks)
+		if c.Serve.Pick != want {
+			t.Errorf("%s: pick %t", line, c.Serve.Pick)
 		}
 	}
 }

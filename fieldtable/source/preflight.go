@@ -1,5 +1,7 @@
 package source
 
+import "slices"
+
 // Risk names a way in which reading can lose, divert or delay messages.
 type Risk string
 
@@ -21,7 +23,7 @@ const (
 	RiskBrokerMemory    Risk = "broker-memory"      // a long scan may raise the broker's memory alarm
 	RiskFederated       Risk = "federated"          // reading moves messages here from an upstream queue
 	RiskDelayedRetry    Risk = "delayed-retry"      // requeued messages are hidden for a while
-	RiskSharedQueue     Risk = "shared-queue"       // peek withholds messages from the queue's consumers
+	RiskSharedQueue     Risk = "shared-queue"       // a read marks, or peek withholds, an application's messages
 	RiskAtLeastOnce     Risk = "at-least-once"      // a copy takes dead letters that would wait for a route
 	RiskInheritedOrigin Risk = "inherited-origin"   // a redrive trusts headers that may be another service's
 	RiskBCC             Risk = "bcc"                // a queue named like the routing key gets the messages too
@@ -83,11 +85,26 @@ func (p Preflight) Warnings() (texts []string) {
 	return texts
 }
 
-// Confirmable reports whether the only refusal is that a peek counts toward a known delivery limit,
-// which a page may ask the user about.
+// Refused returns the findings that forbid reading.
+func (p Preflight) Refused() []Finding {
+	return slices.DeleteFunc(slices.Clone(p.Findings), func(f Finding) bool { return f.Verdict != Refuse })
+}
+
+// Confirmable reports whether a page may ask the user about every refusal of a read: that it counts toward a known
+// delivery limit, marks the messages of a queue in use, or starts their retry delay.
 func (p Preflight) Confirmable() bool {
-	for _, f := range p.Findings {
-		if f.Verdict == Refuse && f.Risk != RiskRedeliveryCount {
+	for _, f := range p.Refused() {
+		if f.Risk != RiskRedeliveryCount && f.Risk != RiskSharedQueue && f.Risk != RiskDelayedRetry {
+			return false
+		}
+	}
+	return p.Verdict == Refuse
+}
+
+// CopyConfirmable is Confirmable for the copy of an exchange, which is refused only for what could not be checked.
+func (p Preflight) CopyConfirmable() bool {
+	for _, f := range p.Refused() {
+		if f.Known || (f.Risk != RiskMandatory && f.Risk != RiskAlternate) {
 			return false
 		}
 	}

@@ -98,6 +98,8 @@ type Job struct {
 	Elsewhere Offer
 	// NeedsBCC says that the plan needs a tick for its route with BCC.
 	NeedsBCC bool
+	// ConsentURL is where to post a plan that reads a queue in use. It is empty unless this one has left such a queue.
+	ConsentURL string
 
 	// Refusal says why the form of this page was just refused. Edited is that form, if its options differ from Asked.
 	Refusal string

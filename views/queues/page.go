@@ -202,9 +202,8 @@ func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 func (p *Pick) copies() []string {
 	return []string{
 		"From now on, the broker copies the exchange's messages to a temporary queue owned by headerglass.",
-		"A message that matches only this binding is no longer returned to a publisher that set the mandatory flag.",
 		"The exchange is checked first. The copy is refused if it is known to take messages from a consumer or " +
-			"from an alternate exchange.",
+			"from an alternate exchange. If no queue has the same binding, you are asked first.",
 		"The copy stops " + p.when() + ". The temporary queue is then deleted.",
 	}
 }

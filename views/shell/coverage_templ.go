@@ -345,7 +345,7 @@ func routineRemarks(p Frame) templ.Component {
 	})
 }
 
-// question asks once whether a peek may count as a delivery.
+// question asks once about a read that the preflight check has refused.
 func question(p Frame, s source.Status) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -477,7 +477,7 @@ func question(p Frame, s source.Status) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = peekButton(p, p.Links.Source, source.AcceptCount, "Read once", "This counts as one delivery of each message").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = peekButton(p, p.Links.Source, source.AcceptCount, "Read once", "Read the waiting messages, and requeue them").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

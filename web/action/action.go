@@ -70,6 +70,8 @@ type Request struct {
 	// A redrive leaves the dead letters whose twins the journal has as redriven from another queue, and not as restored,
 	// unless Broker accepts duplicates. SkipSent leaves them even then, and also those with moved or deleted twins.
 	SkipSent bool
+	// ReadAccepted lets a Desk read a queue that is in use, or that has delayed retry.
+	ReadAccepted bool
 	// Dialect reads the field tables for Filter and for a message's origin. Nil is lenient, the dialect of every
 	// broker that allows actions.
 	Dialect *fieldtable.Dialect

@@ -33,7 +33,7 @@ func TestDeskHidesWhatTheExplorerRedacts(t *testing.T) {
 				m, _ := explorer.Snapshot().Get(seq)
 				chosen.Add(m)
 			}
-			desk := &Desk{Journal: t.TempDir(), Borrow: func(context.Context, string) (Broker, string, func(), error) {
+			desk := &Desk{Journal: t.TempDir(), Borrow: func(context.Context, string, func() bool) (Broker, string, func(), error) {
 				return b, "dlq", func() {}, nil
 			}}
 			defer desk.Close()

@@ -18,8 +18,9 @@ type Desk struct {
 	// Journal is the journal's directory.
 	Journal string
 	// Borrow makes the explorer requeue what it holds of a source's queue, and returns that queue.
-	// giveBack is called when the action has ended. Its error is a plain sentence.
-	Borrow func(ctx context.Context, source string) (b Broker, queue string, giveBack func(), err error)
+	// giveBack is called when the action has ended. Its error is a plain sentence. consents is called before the
+	// broker reads a queue that is in use, or whose messages a read would hide.
+	Borrow func(ctx context.Context, source string, consents func() bool) (b Broker, queue string, giveBack func(), err error)
 	// Left, if set, is told which stored messages of a source an action has taken from the queue.
 	Left func(source string, seqs []uint64)
 	// TrialWait replaces DefaultTrialWait, unless it is 0.
@@ -133,7 +134,11 @@ func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (
 			return errNotConfirmed
 		}
 	}
-	return d.carryOut(ctx, r, parts)
+	consents := func() bool {
+		d.update(func() { j.LacksConsent = !r.ReadAccepted })
+		return r.ReadAccepted
+	}
+	return d.carryOut(ctx, r, parts, consents)
 }
 
 func (d *Desk) update(change func()) {

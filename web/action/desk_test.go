@@ -11,7 +11,7 @@ import (
 func TestDesk_TwoOperators(t *testing.T) {
 	for _, anonymous := range []bool{false, true} {
 		brokers := map[string]*fakeBroker{"a": {queue: []string{"1"}}, "b": {queue: []string{"2", "3"}}}
-		desk := &Desk{Journal: t.TempDir(), Borrow: func(_ context.Context, source string) (Broker, string, func(), error) {
+		desk := &Desk{Journal: t.TempDir(), Borrow: func(_ context.Context, source string, _ func() bool) (Broker, string, func(), error) {
 			return brokers[source], source, func() {}, nil
 		}}
 		t.Cleanup(desk.Close)

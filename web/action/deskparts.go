@@ -11,7 +11,7 @@ type SourcePart struct {
 }
 
 // carryOut borrows the queue of each part when it is needed, and gives all back at the end.
-func (d *Desk) carryOut(ctx context.Context, r Request, parts []SourcePart) (report Report, err error) {
+func (d *Desk) carryOut(ctx context.Context, r Request, parts []SourcePart, consents func() bool) (report Report, err error) {
 	borrowed := map[string]func(){}
 	defer func() {
 		for _, part := range parts {
@@ -26,7 +26,7 @@ func (d *Desk) carryOut(ctx context.Context, r Request, parts []SourcePart) (rep
 	all := make([]Part, len(parts))
 	for i, part := range parts {
 		all[i] = Part{Name: part.Source, Chosen: part.Chosen, ID: part.ID, Open: func(ctx context.Context) (Broker, string, error) {
-			b, queue, giveBack, err := d.Borrow(ctx, part.Source)
+			b, queue, giveBack, err := d.Borrow(ctx, part.Source, consents)
 			if borrowed[part.Source] == nil {
 				borrowed[part.Source] = giveBack
 			}

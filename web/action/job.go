@@ -66,6 +66,8 @@ type Job struct {
 	Elsewhere actionplan.Elsewhere
 	// NeedsBCC says that the plan can be confirmed only together with source.RiskBCC.
 	NeedsBCC bool
+	// LacksConsent says that a queue was not read, and would be with Request.ReadAccepted.
+	LacksConsent bool
 }
 
 type job struct {

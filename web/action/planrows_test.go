@@ -94,7 +94,7 @@ func TestPlanRows_ShowNoMoreThanTheList(t *testing.T) {
 			chosen.Add(m)
 
 			b := &deadLetters{fakeBroker: fakeBroker{queue: []string{"orders"}}}
-			desk := &Desk{Journal: t.TempDir(), Borrow: func(context.Context, string) (Broker, string, func(), error) {
+			desk := &Desk{Journal: t.TempDir(), Borrow: func(context.Context, string, func() bool) (Broker, string, func(), error) {
 				return b, "dlq", func() {}, nil
 			}}
 			defer desk.Close()

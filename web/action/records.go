@@ -89,14 +89,22 @@ func findRecord(j journal.Journal, id string) (Record, error) {
 // List returns the actions of a journal, the oldest first. Those that cannot be read are in the error.
 func List(dir string) (records []Record, err error) { return listRecords(onDisk(dir)) }
 
-// BegunSince reports whether a journal has an action on a queue that has begun at that time or later. It does not
+// RanSince reports whether a journal has an action on a queue that has begun or ended at that time or later. It does not
 // compare brokers, because one broker can have many addresses.
-func BegunSince(dir, vhost, queue string, since time.Time) bool {
-	ids, _ := onDisk(dir).IDsSince(since) // what cannot be read proves nothing
-	return slices.ContainsFunc(ids, func(id string) bool {
+func RanSince(dir, vhost, queue string, since time.Time) bool {
+	const longestAction = 20 * time.Minute // it holds its messages for 15 at most
+
+	ids, _ := onDisk(dir).IDsSince(since.Add(-longestAction)) // what cannot be read proves nothing
+	for _, id := range slices.Backward(ids) {
 		r, err := readRecord(onDisk(dir), id)
-		return err == nil && r.VHost == vhost && r.Queue == queue
-	})
+		if err != nil || r.VHost != vhost || r.Queue != queue {
+			continue
+		}
+		if result := r.ownResult(); !r.Started.Before(since) || (result != nil && !result.Ended.Before(since)) {
+			return true
+		}
+	}
+	return false
 }
 
 // Find returns the action with this id, or the latest for "last".

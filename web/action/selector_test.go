@@ -33,7 +33,7 @@ func planOfPage(t *testing.T, patterns, typed string, limit int) string {
 	}
 	must(t, chosen.SelectedBy(actionplan.Selection{Filter: filter}))
 
-	desk := &Desk{Journal: t.TempDir(), Borrow: func(context.Context, string) (Broker, string, func(), error) {
+	desk := &Desk{Journal: t.TempDir(), Borrow: func(context.Context, string, func() bool) (Broker, string, func(), error) {
 		return &deadLetters{fakeBroker: fakeBroker{queue: origins}}, "dlq", func() {}, nil
 	}}
 	defer desk.Close()

@@ -80,17 +80,20 @@ func (r *Router) PrepareToHold(ctx context.Context, queue string) {
 // Hold implements action.Broker.
 func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use func(context.Context, action.Held) error) error {
 	r.dialingHolding.Wait()
-	h := &holder{use: use, into: newHeldWriter(w)}
-	c, err := r.consumerFor(h, queue)
-	if err != nil {
-		return err
-	}
-	defer c.status.stopped(nil)
+	for {
+		h := &holder{use: use, into: newHeldWriter(w)}
+		c, err := r.consumerFor(h, queue)
+		if err != nil {
+			return err
+		}
 
-	if err := channels.RetryAtLimit(ctx, func() error { return h.runOnAnyNode(ctx, c) }); err != nil {
-		return err
+		err = channels.RetryAtLimit(ctx, func() error { return h.runOnAnyNode(ctx, c) })
+		err = cmp.Or(err, h.err)
+		c.status.stopped(nil)
+		if !LacksConsent(err) || !c.prompt(ctx) {
+			return err
+		}
 	}
-	return h.err
 }
 
 // runOnAnyNode returns only what kept the holding from beginning. A later error is h.err.
@@ -139,6 +142,10 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 
 	h.into.announce(s.c.Status())
 	h.err = h.read(ctx)
+	if LacksConsent(h.err) { // the action has seen nothing, and the set does not know the first message
+		s.leave(true)
+		return nil
+	}
 	if h.err = cmp.Or(h.err, h.into.readingEnded()); h.err == nil {
 		h.err = h.use(ctx, h)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/headerglass/headerglass/web/action"
@@ -74,9 +73,10 @@ func (h *holder) read(ctx context.Context) error {
 
 	h.stepper = newStepper(s, b.depth)
 	small := h.sizeFor(ctx, b.depth)
-	// The first message comes alone, since its delivery count may show that reading on would drop messages.
+	// The first message comes alone, since its delivery count may show that reading on would drop messages, and
+	// its content that a worker is only stopped.
 	n := 1
-	if small && s.sink.guard.Load() == nil && b.others == 0 {
+	if small && s.sink.guard.Load() == nil && s.sink.checksFirst.Load() == nil && b.others == 0 {
 		n = max(h.limitStep(ctx, &b, 0, b.depth), 1)
 	}
 	if s.attempt.waiting == 0 && b.others > 0 { // whatever came now would be an arrival, taken from a consumer
@@ -86,6 +86,10 @@ func (h *holder) read(ctx context.Context) error {
 		if b.others > 0 {
 			n = 0
 		}
+	}
+	if s.leavesAlone {
+		n = 0
+		b.counted = true
 	}
 	for n > 0 {
 		filled, last, err := h.step(ctx, &b, n)
@@ -247,7 +251,7 @@ func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool
 	h.steps++
 	h.s.earlyUnacked = nil
 	before := h.into.expect(n)
-	if h.s.facts.Queue.AutoDelete != no {
+	if h.s.facts.ByGet() {
 		err = h.get(ctx, before+n)
 		h.set.Add("", h.into.held()-before, false)
 		err = cmp.Or(err, h.halted(), h.recount(b, 0))
@@ -357,26 +361,14 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 	}
 }
 
-// get receives messages with basic.get until so many are held or the queue is empty. That makes no consumer,
-// whose end would delete an auto-delete queue. The library sees every reply as basic.get-empty, so it does not
-// matter which call takes which.
+// get receives messages with basic.get until so many are held or the queue is empty.
 func (h *holder) get(ctx context.Context, held int) error {
 	for want := h.into.held(); want < held && h.into.held() == want && ctx.Err() == nil; {
-		errs := make([]error, min(held-want, pipelinedGets))
-		var getting sync.WaitGroup
-		for i := range errs {
-			getting.Go(func() {
-				errs[i] = h.ch.call(func() error {
-					_, _, err := h.ch.ch.Get(h.s.queue, false)
-					return err
-				})
-			})
-		}
-		getting.Wait()
-		if err := cmp.Or(errs...); err != nil {
+		n := min(held-want, pipelinedGets)
+		if err := h.ch.call(func() error { return getAtOnce(h.ch.ch, h.s.queue, n) }); err != nil {
 			return err
 		}
-		want += len(errs)
+		want += n
 	}
 	return context.Cause(ctx)
 }

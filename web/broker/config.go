@@ -89,6 +89,8 @@ type Config struct {
 	// Snapshot makes peek requeue everything as soon as it has read all that it may, and read again
 	// only after [Consumer.LookOn].
 	Snapshot bool
+	// CountOnly makes a Snapshot read nothing. Its Pass has the number of ready messages as Read.
+	CountOnly bool
 	// AwaitIdle makes [Lister.FindDeadLetters] and a Snapshot wait a few seconds for a queue's consumers to leave, as
 	// an explorer does that rereads the queue.
 	AwaitIdle bool
@@ -102,7 +104,7 @@ type Config struct {
 	// RefusalDir, if set, remembers the queues that were refused for a message near its delivery limit, so that the
 	// next refusal costs that message no delivery. Without it, they are remembered for as long as Hosts or the Consumer.
 	RefusalDir string
-	// JournalDir, if set, is the journal of other processes' actions. A followed queue does not take those for a worker.
+	// JournalDir, if set, is the journal of other processes' actions. Their acks are not taken for a worker's.
 	JournalDir string
 	// OnLastDelivery, if set, is called for each message that its queue will drop when peek requeues it. It must not block.
 	OnLastDelivery func()
@@ -124,9 +126,12 @@ type Config struct {
 	AcceptLoss bool
 	// AcceptRedeliveryCount lets peek read queues that count deliveries: quorum queues.
 	AcceptRedeliveryCount bool
-	// Asks makes peek wait for source.AcceptCount where only AcceptRedeliveryCount is missing. An Adaptive
-	// source also waits for a request before it reads or samples a queue that is in use.
+	// Asks says that the source has a page. It waits for source.AcceptCount where that can lift a refusal.
 	Asks bool
+	// Prompt, if set, is asked before a Snapshot is refused for a queue in use, or for delayed retry.
+	Prompt *Prompt
+	// ModeConsents says that the user has chosen the Snapshot as the way to read, which is that consent.
+	ModeConsents bool
 	// Accept lists the risks that the preflight check lets pass. AcceptLoss and
 	// AcceptRedeliveryCount are the same as source.RiskLoss and source.RiskRedeliveryCount here.
 	Accept []source.Risk

@@ -84,9 +84,7 @@ func (c *Consumer) copyPriority() quota.Priority {
 
 // learnQuotas returns max-queues.
 func (c *Consumer) learnQuotas(ctx context.Context, maxAge time.Duration) (queues int64) {
-	// The limits refuse nothing that the broker would have allowed without harm, so any API that was found will do.
-	api := c.host.api.Client()
-	limits := c.host.limits.Get(ctx, api, maxAge)
+	limits := c.host.limits.Get(ctx, c.api(), maxAge)
 	c.host.channels.SetLimits(limits)
 
 	if claim := c.claims.queue; claim != nil {

@@ -105,10 +105,7 @@ func newConsumer(cfg Config) (*Consumer, error) {
 	} else if c.host, err = hostOf(cfg); err != nil {
 		return nil, err
 	}
-	// It has worked without the limit, which an API that nobody has named may now show to be low.
-	if cfg.seeks() && slices.Contains(cfg.Accept, source.RiskUnknownLimit) && cfg.Adaptive {
-		c.accept(source.RiskLowLimit)
-	}
+	c.accept(cfg.Prompt.acceptedFor(cfg.Queue)...)
 	c.initial = cfg
 	c.initial.Name = "headerglass counts"
 	c.delivered = newDelivered(cfg)
@@ -259,6 +256,10 @@ func (c *Consumer) Run(ctx context.Context) error {
 		}
 		if e == nil {
 			e = &Error{Kind: KindLost, Msg: "the connection ended"}
+		}
+		if e.unconsented && c.prompt(ctx) {
+			c.status.continuing()
+			continue
 		}
 		if e.final() && !c.follower.adaptive() && c.mayAsk() {
 			if !c.awaitConsent(ctx) {

@@ -32,18 +32,14 @@ type clusterFacts struct {
 	policies        management.Facts // has only Policies
 }
 
-// learnCluster does nothing unless the session is a copy. A durable queue refuses no command line that worked without
-// the management API, so any API that can be found will do.
+// learnCluster does nothing unless the session is a copy.
 func (s *session) learnCluster(ctx context.Context) {
 	c := s.c
 	if c.cfg.Mode != source.Copy || !management.MayKeepDeadQueues(s.broker()) {
 		return
 	}
-	if !c.host.api.Sought() {
-		c.host.api.Seek(ctx)
-	}
 
-	api := c.host.api.Client()
+	api := c.api()
 	if s.managed.Err != nil { // it would only delay the copy once more
 		api = nil
 	}

@@ -17,7 +17,7 @@ import (
 
 // watch repeats the preflight check and follows the bindings until end is called. It does nothing for nil.
 func (k *copier) watch(ctx context.Context) {
-	if k == nil || (k.s.c.api() == nil && (!k.cfg.seeks() || !k.s.c.needsAPI())) {
+	if k == nil || (k.s.c.api() == nil && !k.cfg.seeks()) {
 		return
 	}
 

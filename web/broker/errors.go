@@ -52,7 +52,9 @@ type Error struct {
 	cause dial.Cause
 	// overQuota is set on our own refusal at a limit. The broker was not asked, so trying again costs nothing.
 	overQuota bool
-	suggested bool // Msg has what was probably meant, if anything was found
+	// unconsented is set on the refusal of a read that needs consent.
+	unconsented bool
+	suggested   bool // Msg has what was probably meant, if anything was found
 }
 
 func (e *Error) Error() string { return e.Msg }

@@ -44,6 +44,7 @@ type follower struct {
 	hurried      bool
 	first        uint64 // Status.FirstArrival
 	logged       []string
+	loggedWait   bool // that the waiting messages need consent
 }
 
 // kindRestart ends a session in good order, and the next one follows at once.
@@ -73,7 +74,7 @@ func newFollowing(cfg Config) (*Consumer, error) {
 		return c, err
 	}
 	c.follower = &follower{c: c, style: style, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1), machine: reading.New(reading.Options{
-		Style: style, Asks: cfg.Asks, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue), Prints: cfg.Writer != nil,
+		Style: style, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue), Prints: cfg.Writer != nil,
 		SampleBudget: min(c.cfg.Window, DefaultWindow), Cycle: c.cfg.Hold + c.cfg.Pause, SamplePause: c.cfg.Pause,
 	})}
 	return c, nil

@@ -13,7 +13,8 @@ import (
 // role tells whether the followed queue is a dead-letter queue, by its wiring or by its messages.
 func (f *follower) role() reading.DeadLetterQueue {
 	queue := f.c.cfg.Queue
-	wired := f.c.host.api.LatestRoutes().KeepsFailures(queue)
+	named := f.c.cfg.Writer != nil && routing.RoleByName(queue) == routing.DeadLetterQueue // as for every command
+	wired := named || f.c.host.api.LatestRoutes().KeepsFailures(queue)
 	return reading.DeadLetterQueue(wired || f.failures.only(f.c.cfg.Archive.Snapshot(), queue, restsIn))
 }
 

@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -125,6 +126,7 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 		l.f.inUse.Store(l.f.view().Shared)
 		l.f.setActive(command.Verb != reading.Hold)
 		if command.Verb == reading.Hold {
+			l.holdChecksFirst = command.ChecksFirst
 			if !l.attempt.consumed.IsZero() {
 				l.c.status.continuing()
 			}
@@ -136,7 +138,7 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 			l.c.status.following()
 		}
 		if command.Verb == reading.Read || command.Verb == reading.Sample {
-			e = l.read(ctx, command.Plan)
+			e = l.read(ctx, command)
 		}
 		if e != nil {
 			return false, e
@@ -225,6 +227,7 @@ func (l *followSession) check() {
 	facts := reading.Facts{
 		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(), SingleActive: q.SingleActive,
 		Counted: l.facts.PeekCounts() || q.MayCount, MayDelay: q.FreeRequeue && q.DelayedRetry == unknown,
+		Delays:      q.FreeRequeue && q.DelaysRequeue && f.adaptive() && !slices.Contains(l.c.cfg.Accept, source.RiskDelayedRetry),
 		Uncountable: l.attempt.waiting == unknownDepth && (l.managed.Queue == nil || l.managed.Queue.Ready == nil),
 	}
 	switch {
@@ -234,7 +237,7 @@ func (l *followSession) check() {
 	case q.MayCount:
 		facts.NoRepeat = "each requeue may count as a delivery"
 	case q.FreeRequeue && q.DelaysRequeue:
-		facts.NoRepeat = "each requeue starts the retry delay"
+		facts.NoRepeat = reading.DelaySign
 	case q.Type == "quorum" && l.c.expiry.mixedPriorities():
 		facts.NoRepeat = "requeued messages would stay ahead of later ones with a higher priority"
 	}
@@ -287,7 +290,8 @@ func (l *followSession) refreshFacts(ctx context.Context, m management.Facts) (c
 }
 
 // read carries out one pass, and reports its end to the machine whatever happens.
-func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
+func (l *followSession) read(ctx context.Context, command reading.Command) *Error {
+	plan := command.Plan
 	result := reading.Ended{Unread: plan.Messages, End: source.PassStopped}
 	defer func() { l.f.step(result) }()
 
@@ -299,6 +303,10 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 		if !ok {
 			result.Postponed = true
 			return e
+		}
+		if p.lease != nil && l.facts.ByGet() { // a shared connection tells its deliveries apart by their consumer tags
+			result.Postponed = true
+			return l.unpool()
 		}
 	}
 
@@ -313,12 +321,16 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 	}
 
 	l.preparePass(p, plan, untraced)
+	if command.ChecksFirst {
+		p.checkFirstForMachine()
+	}
 	began := l.c.now()
 	result, e := p.pass(ctx, plan, func(counts queueCounts) { l.report(ctx, counts) })
 	l.sinks.set(l.sink)
 	l.c.current.Store(l.sink)
 	l.nodes = p.nodes
 
+	result.ByGet = p.steps.byGet
 	result.Took = l.c.now().Sub(began)
 	if result.End == source.PassConsumer { // two explorers would meet again and again
 		result.Took = time.Duration(l.c.cfg.jitter() * float64(reading.CountEvery/2))

@@ -56,7 +56,11 @@ func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(qu
 		s.Collected = c.api().CountsMessages(ctx)
 	}
 
-	s.OwnAction = s.Acked > before.Statistics.Acked && before.Consumers == 0 && c.actedLately()
+	if before.CountedAt.IsZero() {
+		s.OwnAction = s.RecentAck && c.actedWithin(ackMemory)
+	} else {
+		s.OwnAction = s.Acked > before.Statistics.Acked && before.Consumers == 0 && c.actedWithin(ackLag)
+	}
 
 	// A worker always has some unacked, and a lagging count does for that. It does not after our own read.
 	worked := before.Consumers > 0 && at.Sub(before.ReadAt) > time.Minute
@@ -87,13 +91,17 @@ func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(qu
 	return s
 }
 
-// actedLately reports whether the journal has an action whose acks may only now reach the statistics. A longer action
-// shows there by its unacked messages.
-func (c *Consumer) actedLately() bool {
-	const lately = 30 * time.Second
+const (
+	// ackLag is how long after an action its acks may reach the statistics.
+	ackLag = 30 * time.Second
+	// ackMemory is how long they then show as recent.
+	ackMemory = ackLag + time.Minute
+)
 
+// actedWithin reports whether the journal has an action on the queue that was running at most so long ago.
+func (c *Consumer) actedWithin(d time.Duration) bool {
 	dir := c.cfg.JournalDir
-	return dir != "" && action.BegunSince(dir, c.dialer.VHost(), c.cfg.Queue, time.Now().Add(-lately))
+	return dir != "" && action.RanSince(dir, c.dialer.VHost(), c.cfg.Queue, time.Now().Add(-d))
 }
 
 func (c *Consumer) countExchanges(ctx context.Context, named []string, s *reading.Statistics) {

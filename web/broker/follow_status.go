@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -161,6 +162,9 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 		s.AddNote(source.NoteUnread, "The ready messages cannot be read while a worker is subscribed, "+
 			"because the queue serves one consumer at a time (x-single-active-consumer).")
 	case f.refusal != nil:
+	case v.AwaitsDelay:
+		s.AddNote(source.NoteUnread, remedied("The waiting messages are not read, because "+reading.DelaySign,
+			remedies.forRisk(source.RiskDelayedRetry))+".")
 	case v.NoRepeat != "" && uncopied && wanted:
 		s.AddNote(source.NoteUnread, remedied("The queue is read again only on request, because "+v.NoRepeat, remedies.Hold)+".")
 	case v.NoRepeat != "" && wanted:
@@ -169,9 +173,6 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 		notes = append(notes, remedied("Arrivals are not shown, because the queue is deep or full and cannot be copied", remedies.Hold)+".")
 	case uncopied && v.Shared && f.c.expiry.seen():
 		notes = append(notes, remedied("Messages expire in this queue, which no count can tell from a worker that polls", remedies.Hold)+".")
-	case wanted && v.InUse != "" && !f.c.cfg.Asks && s.Sampling == nil:
-		s.AddNote(source.NoteUnread, remedied("The ready messages are not read, because the queue is in use: "+v.InUse,
-			remedies.forRisk(source.RiskSharedQueue))+".")
 	}
 	return notes
 }
@@ -226,6 +227,7 @@ func (f *follower) logNotes() {
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.logWait()
 	loggedElsewhere := f.c.status.snapshot().Notes
 	if f.style == reading.CopyOnly {
 		loggedElsewhere = f.arrivals.Status().Notes
@@ -237,6 +239,26 @@ func (f *follower) logNotes() {
 			f.logged = append(f.logged, words)
 		}
 	}
+}
+
+// logWait says once that the queue is in use, whichever signs follow. It needs mu.
+func (f *follower) logWait() {
+	v := f.machine.View(f.c.now())
+	if !v.AwaitsUse || v.Standby || f.loggedWait {
+		return
+	}
+	f.loggedWait = true
+
+	cfg := &f.c.cfg
+	left := "Its waiting messages are left unread"
+	if cfg.Asks {
+		left += " until somebody presses Show them"
+	}
+	remedy := cfg.Remedies.forRisk(source.RiskSharedQueue)
+	if remedy != "" {
+		left += "; to read them unasked, " + remedy
+	}
+	cfg.Logger.Warn(preflight.InUseText(cfg.Queue, v.InUse, v.FirstMarked)+" "+left+".", "queue", cfg.Queue)
 }
 
 // sentence adds a full stop where there is none.

@@ -68,25 +68,14 @@ func finder(cfg Config, backoff *management.Backoff) func(context.Context) (*man
 	}
 }
 
-// api returns the management API that reading may go by, or nil. One that was found unasked serves only sources that
-// need it: its facts could refuse a command line that works without them.
-func (c *Consumer) api() *management.Client {
-	if c.initial.seeks() && !c.needsAPI() {
-		return nil
-	}
-	return c.host.api.Client()
-}
-
-func (c *Consumer) needsAPI() bool {
-	actsForFollower := c.holder != nil && c.initial.Adaptive
-	return c.initial.copiesQueue() || actsForFollower || (c.follower != nil && c.follower.style != reading.Peek)
-}
+// api returns nil while no management API is known.
+func (c *Consumer) api() *management.Client { return c.host.api.Client() }
 
 // seekManagement is called after each new connection, and reports whether there is an API. Only the
 // first search delays reading.
 func (c *Consumer) seekManagement(ctx context.Context) bool {
 	c.host.api.Connected()
-	if c.needsAPI() && !c.host.api.Sought() {
+	if !c.host.api.Sought() {
 		c.host.api.Seek(ctx)
 	}
 	return c.api() != nil
@@ -94,7 +83,7 @@ func (c *Consumer) seekManagement(ctx context.Context) bool {
 
 // keepSeeking looks for the API while the source is connected to a broker that can have one.
 func (c *Consumer) keepSeeking(ctx context.Context) (stop func()) {
-	if !c.initial.seeks() || c.cfg.sharesWith != nil || (c.cfg.Hosts == nil && !c.needsAPI()) {
+	if !c.initial.seeks() || c.cfg.sharesWith != nil {
 		return func() {}
 	}
 

@@ -18,6 +18,9 @@ func (s *session) peek(ctx context.Context) *Error {
 		s.leave(false)
 		return e
 	}
+	if s.facts.Queue.AutoDelete != no {
+		defer s.pollArrivals(ctx)()
+	}
 	for {
 		hold := time.NewTimer(c.cfg.Hold)
 		hold.Stop()
@@ -25,7 +28,7 @@ func (s *session) peek(ctx context.Context) *Error {
 		e := s.wait(ctx, hold.C, func() *Error {
 			first := s.sink.firstAt.Load()
 			if first == 0 {
-				return nil
+				return s.stepOn(ctx)
 			}
 			if !armed {
 				armed = true
@@ -141,7 +144,7 @@ func (c *Consumer) awaitReread(ctx context.Context, note release) bool {
 	}
 }
 
-// awaitConsent blocks until the user accepts that a peek counts as a delivery, and returns false if ctx is
+// awaitConsent blocks until the user accepts what the preflight check has refused, and returns false if ctx is
 // done first.
 func (c *Consumer) awaitConsent(ctx context.Context) bool {
 	c.status.asking()
@@ -149,7 +152,9 @@ func (c *Consumer) awaitConsent(ctx context.Context) bool {
 	case <-ctx.Done():
 		return false
 	case <-c.reread:
-		c.accept(source.RiskRedeliveryCount)
+		for _, f := range c.status.snapshot().Preflight.Refused() {
+			c.accept(f.Risk)
+		}
 		return true
 	}
 }

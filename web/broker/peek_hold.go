@@ -19,6 +19,9 @@ func (s *session) beginHold(ctx context.Context) (ended func()) {
 	seen.begin()
 	s.c.status.depthBeforePeek(s.attempt.waiting)
 	s.guardCounts()
+	if s.holdChecksFirst {
+		s.checkFirstForMachine()
+	}
 	if s.hidesWaitingConsumers() {
 		s.c.patience.Store(int64(2 * observeEvery))
 	}

@@ -52,6 +52,12 @@ func (s *session) snapshot(ctx context.Context) *Error {
 		}()
 	}
 
+	if s.leavesAlone {
+		s.c.status.consuming(s.queue, false)
+		s.attempt.consumed = s.c.now()
+		s.c.status.observed(observation{others: s.facts.Consumers})
+	}
+
 	_, e := s.pass(ctx, reading.Plan{Messages: s.attempt.waiting, Shared: s.facts.Consumers > 0}, nil)
 	if !s.attempt.consumed.IsZero() {
 		s.c.status.lost(s.c.now())
@@ -66,7 +72,7 @@ func (s *session) snapshot(ctx context.Context) *Error {
 func (s *session) pass(ctx context.Context, plan reading.Plan, waiting func(queueCounts)) (reading.Ended, *Error) {
 	c := s.c
 	// A snapshot subscribes to an empty queue too: that checks the permission, and waits for a quorum queue's leader.
-	subscribes := plan.Messages > 0 || c.cfg.Snapshot
+	subscribes := plan.Messages > 0 || (c.cfg.Snapshot && !s.leavesAlone)
 	if s.attempt.waiting == unknownDepth && subscribes && !plan.Sample {
 		plan.Messages = maxScan
 		plan.Uncounted = true
@@ -89,6 +95,9 @@ func (s *session) pass(ctx context.Context, plan reading.Plan, waiting func(queu
 
 	if e = s.finishStoring(e); e != nil {
 		end = source.PassFailed
+	}
+	if e != nil && e.Kind == kindRestart {
+		end = source.PassStopped
 	}
 	result := machine.Result(end, asCount(s.sink.stored.Load()))
 	// What was still in flight to us when the queue was asked is not held by others.

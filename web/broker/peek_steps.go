@@ -14,6 +14,8 @@ type peekSteps struct {
 	taken   int
 	// competing says that a step was served while the one before it was subscribed.
 	competing bool
+	// byGet says that the steps are taken with basic.get, and emptied that the latest has found nothing.
+	byGet, emptied bool
 	// The observer reads this too.
 	halted atomic.Bool // no step follows, although the window has room
 }
@@ -22,6 +24,7 @@ type peekSteps struct {
 func (s *session) beginSteps() {
 	s.steps.stepper = newStepper(s, s.knownDepth())
 	s.steps.taken = 1
+	s.steps.byGet = s.readsByGet()
 	s.steps.halted.Store(false)
 }
 
@@ -52,6 +55,13 @@ func (s *session) stepOn(ctx context.Context) *Error {
 	room := s.peekLimit() - held
 	if room <= 0 || s.steps.halted.Load() || s.sink.unsettled() < unsigned(held) {
 		return nil
+	}
+
+	if len(s.sink.halt) > 0 { // the first message has just been judged
+		return nil
+	}
+	if held == 0 && s.steps.byGet {
+		return s.within(ctx, s.stepTimeout(), func() *Error { return s.take(ctx, 0, 1) })
 	}
 
 	remaining := s.knownDepth() - held
@@ -85,13 +95,7 @@ func (s *session) stepOn(ctx context.Context) *Error {
 
 	n = min(n, room)
 	s.steps.taken++
-	return s.within(ctx, s.stepTimeout(), func() *Error {
-		e := s.consume(n)
-		s.width = held + n
-		s.c.status.width(s.width)
-		s.sink.rouse() // the step may have arrived already
-		return e
-	})
+	return s.within(ctx, s.stepTimeout(), func() *Error { return s.take(ctx, held, n) })
 }
 
 // Before RabbitMQ 4.3, a quorum queue that loses a node requeues the messages of that node's consumers, except of

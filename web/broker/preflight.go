@@ -39,10 +39,12 @@ func (c *Consumer) check(f *preflight.Facts) *Error {
 	onlyUnknown := !slices.ContainsFunc(result.Findings, func(f source.Finding) bool {
 		return f.Verdict == source.Refuse && f.Known
 	})
-	if onlyUnknown && c.api() != nil {
+	mayLearn := c.api() != nil || (c.cfg.Mode == source.Copy && c.initial.seeks())
+	if onlyUnknown && mayLearn {
 		return &Error{Kind: KindPrecondition, Msg: result.Refusal}
 	}
-	return &Error{Kind: KindQueueType, Msg: result.Refusal}
+	unconsented := slices.ContainsFunc(result.Refused(), func(f source.Finding) bool { return needsConsent(f.Risk) })
+	return &Error{Kind: KindQueueType, Msg: result.Refusal, unconsented: unconsented}
 }
 
 // Preflight connects to the broker and runs the check that a [Consumer] with this configuration
@@ -91,12 +93,8 @@ func adaptPreflight(ctx context.Context, cfg Config, peek source.Preflight, cons
 	cfg.Mode = source.Copy
 	result, err := Preflight(ctx, cfg)
 	result.Copies = err == nil && result.Verdict != source.Refuse
-	switch {
-	case result.Copies:
-	case cfg.Asks: // the queue itself is not read before the source has asked
+	if !result.Copies { // the queue itself is not read before the source has asked
 		result = source.Preflight{Verdict: source.Proceed}
-	default:
-		result = peek
 	}
 	result.Consumers = consumers
 	return result
@@ -106,7 +104,7 @@ func adaptPreflight(ctx context.Context, cfg Config, peek source.Preflight, cons
 // neither subscribes nor binds.
 func (s *session) prepare() *Error {
 	c := s.c
-	s.facts = preflight.Facts{Mode: c.cfg.Mode, Name: c.cfg.Queue, Browses: s.browses(), ByGet: c.holder != nil, Consumers: -1}
+	s.facts = preflight.Facts{Mode: c.cfg.Mode, Name: c.cfg.Queue, Browses: s.browses(), Acts: c.holder != nil, Consumers: -1}
 	gather := s.gatherQueue
 	if c.cfg.Mode == source.Copy {
 		gather = s.gatherCopy
@@ -129,6 +127,9 @@ func (s *session) prepare() *Error {
 	}
 	if c.follower != nil && keepsMarks(s.broker()) {
 		c.delivered.seen.trustMarks()
+	}
+	if c.countsOnly() { // no risk applies
+		return nil
 	}
 	s.recallRefusal(nil)
 	if e := c.check(&s.facts); e != nil {
@@ -176,14 +177,8 @@ func (s *session) gatherQueue() *Error {
 	}
 	s.attempt.waiting = unknownDepth
 	if told {
-		s.attempt.waiting, s.facts.Consumers = declared.Messages, declared.Consumers
-		if c.cfg.Mode.Shared() {
-			c.status.noteBacklog(declared.Messages)
-			c.delivered.waiting.counted(declared.Messages, declared.Consumers > 0 && !c.cfg.Snapshot)
-		}
-		if c.cfg.Mode == source.Peek {
-			c.status.depthBeforePeek(declared.Messages)
-		}
+		s.facts.Consumers = declared.Consumers
+		s.noteDepth(declared.Messages, declared.Consumers)
 	} else if listed := s.listConsumers(context.Background()); listed.applications > 0 {
 		s.facts.Consumers = listed.applications
 	}
@@ -203,6 +198,19 @@ func (s *session) gatherQueue() *Error {
 	return c.wrongType(q.Type)
 }
 
+// noteDepth takes in a count from before the read.
+func (s *session) noteDepth(ready, consumers int) {
+	c := s.c
+	s.attempt.waiting = ready
+	if c.cfg.Mode.Shared() {
+		c.status.noteBacklog(ready)
+		c.delivered.waiting.counted(ready, consumers > 0 && !c.cfg.Snapshot)
+	}
+	if c.cfg.Mode == source.Peek {
+		c.status.depthBeforePeek(ready)
+	}
+}
+
 // askBroker learns over AMQP what the management API has not told.
 func (s *session) askBroker(q *preflight.Queue) (err error) {
 	// Before 3.9 the type probe subscribes, and its cancel would delete an auto-delete queue.
@@ -217,7 +225,7 @@ func (s *session) askBroker(q *preflight.Queue) (err error) {
 			return err
 		}
 	}
-	if q.Type == "" && !probeIsSafe && q.AutoDelete != yes && s.broker().TellsQueueType() && s.c.cfg.Mode == source.Peek {
+	if q.Type == "" && !probeIsSafe && q.AutoDelete == no && s.broker().TellsQueueType() && s.c.cfg.Mode == source.Peek {
 		q.Type, err = s.probe()
 	}
 	return err

@@ -44,7 +44,7 @@ func (s *session) recallRefusal(watch *refusals.Watch) {
 // rememberRefusal is called before the message with this count is requeued.
 func (s *session) rememberRefusal(count int64) {
 	key, applies := s.refusalKey()
-	limit := s.facts.Queue.DeliveryLimit
+	limit := s.facts.GuardedLimit()
 	if !applies || limit <= 0 {
 		return
 	}

@@ -74,11 +74,16 @@ type session struct {
 	storedAtCount uint64
 	// refused is set when a message near its delivery limit has ended reading.
 	refused atomic.Bool
+	// leavesAlone says that no message waits, and that an arrival must not be taken either.
+	leavesAlone bool
+	// holdChecksFirst is reading.Command.ChecksFirst of the hold that follows.
+	holdChecksFirst bool
 	// sawAll says that a pass has had every ready message.
 	sawAll bool
 	// These are answers that were asked for ahead of their use, or nil.
 	earlyCount   *earlyCount
 	earlyUnacked func() management.Counts
+	earlyStats   func() *management.Stats
 
 	connClosed chan *amqp.Error
 	gone       chan *Error   // the observer has found that there is no queue any more
@@ -109,6 +114,8 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	hadAPI := c.api() != nil
 	asked := inBackground(func() management.Facts { return c.ask(ctx) })
 	defer asked()
+	stats := c.askUseEarly(ctx)
+	defer stats()
 	if !c.countsEarly() {
 		asked()
 	}
@@ -120,7 +127,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	s := &session{
 		c: c, queue: c.cfg.Queue, sink: newSink(c),
 		left: leftMarker{storedAtStart: c.cfg.Archive.Snapshot().Last()},
-		gone: make(chan *Error, 1), yield: make(chan struct{}, 1),
+		gone: make(chan *Error, 1), yield: make(chan struct{}, 1), earlyStats: stats,
 		attempt: attempt{stored: c.counts.stored.Load(), acked: c.counts.acknowledged.Load()},
 	}
 	s.storedAtCount = s.left.storedAtStart
@@ -200,6 +207,9 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		follows = s.follows()
 		return refusal
 	})
+	if e == nil {
+		e = s.checkConsent(ctx, s.earlyStats())
+	}
 	if follows {
 		var hold bool
 		if hold, e = s.follow(ctx, e); !hold {
@@ -211,6 +221,8 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 	c.announceBinding(true)
 	switch {
 	case e != nil, c.checkOnly, c.holder != nil:
+	case c.countsOnly():
+		return s.countOnly(ctx)
 	case peeks && c.cfg.Snapshot:
 		return s.snapshot(ctx)
 	default:

@@ -70,6 +70,9 @@ type sink struct {
 	halt chan *Error
 	// guard judges the x-delivery-count of a message; nil: any will do.
 	guard atomic.Pointer[func(count int64) *Error]
+	// checksFirst is taken by the next delivery, which has it as checking.
+	checksFirst atomic.Pointer[firstCheck]
+	checking    *firstCheck
 	// recount sees the deliveries that guard judges; nil: peek does not read again by itself.
 	recount *recount
 	// holds reports what is wrong with the disk that acknowledged messages are on; nil: they are in
@@ -221,6 +224,9 @@ func (s *sink) Begin(d *wire.Delivery) {
 		s.recount.observe(d, now, first)
 	}
 	s.judge(d)
+	if s.checking = s.checksFirst.Swap(nil); s.checking != nil {
+		s.checking.begin(d, now)
+	}
 	s.store.begin(d, now)
 }
 
@@ -246,6 +252,9 @@ func (s *sink) Body(_ uint16, chunk []byte) {
 		s.probe.body(chunk)
 		return
 	}
+	if s.checking != nil {
+		s.checking.writer.Body(chunk)
+	}
 	s.store.body(chunk)
 }
 
@@ -256,12 +265,30 @@ func (s *sink) End(uint16) {
 		return
 	}
 	defer s.arrived.Store(s.tag)
+	s.endCheck()
 	if s.withheld.Load() {
 		s.drop()
 		return
 	}
 	s.open = false
 	s.store.end(s.tag, s.redelivered)
+}
+
+// endCheck judges a first message before it is stored, which would let the next step begin.
+func (s *sink) endCheck() {
+	check := s.checking
+	s.checking = nil
+	if check == nil {
+		return
+	}
+
+	switch e := check.end(); {
+	case e == nil:
+	case check.withholds:
+		s.refuse(e)
+	default:
+		s.stop(e)
+	}
 }
 
 // Abort implements wire.Sink. A delivery that was cut off by the channel's or the connection's end

@@ -19,7 +19,11 @@ func (s *session) subscribe() *Error {
 	c.scan.reset(c.flow, s.scannable(), s.scansUnasked())
 	s.beginSteps()
 	s.chooseFlow()
-	e := s.consume(c.flow.begin(careful))
+	width := c.flow.begin(careful)
+	if s.steps.byGet {
+		return s.take(context.Background(), 0, width)
+	}
+	e := s.consume(width)
 	if c.cfg.Mode == source.Stream {
 		if e == nil {
 			c.status.queueType("stream")

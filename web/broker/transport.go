@@ -95,7 +95,7 @@ func (c *Consumer) dialShared(ctx context.Context, to wire.Sink, gathered *sink)
 func (c *Consumer) dial(ctx context.Context, d *dial.Dialer, to wire.Sink, gathered *sink) (connection, *Error) {
 	var t *transport
 	conn, _, failed := d.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
-		tap := wire.TapConfig{Sink: to, Now: c.now, Stall: raw.LimitWrites(), Gets: c.holder != nil}
+		tap := wire.TapConfig{Sink: to, Now: c.now, Stall: raw.LimitWrites(), Gets: true}
 		var socket net.Conn = raw
 		if gathered != nil && !c.cfg.ungathered {
 			socket = &gathering{Socket: raw, sink: gathered}

@@ -65,11 +65,16 @@ func troubleOf(all []Named) string {
 	return strings.Join(sentences, " ")
 }
 
-// questionOf asks once for all sources that wait to be told that a peek may count as a delivery.
-func questionOf(all []Named) []source.Finding {
+// questionOf asks once for all sources that wait to be told that a peek may count as a delivery. Any other question is
+// put in its source's own words.
+func questionOf(all []Named) (findings []source.Finding) {
 	var names []string
 	for _, one := range all {
 		if !one.Scan.Asking {
+			continue
+		}
+		others := slices.DeleteFunc(one.Preflight.Refused(), func(f source.Finding) bool { return f.Risk == source.RiskRedeliveryCount })
+		if findings = append(findings, others...); len(others) > 0 {
 			continue
 		}
 		name := one.Name
@@ -79,12 +84,12 @@ func questionOf(all []Named) []source.Finding {
 		names = append(names, name)
 	}
 	if len(names) == 0 {
-		return nil
+		return findings
 	}
-	return []source.Finding{{
+	return append(findings, source.Finding{
 		Risk: source.RiskRedeliveryCount, Verdict: source.Refuse, Known: true,
 		Text: "Not read yet, because a read uses one delivery of each message: " + strings.Join(names, ", ") + ".",
-	}}
+	})
 }
 
 // summarizeTraffic keeps a summary from looking complete or harmless while one of its sources is not.

@@ -24,13 +24,15 @@ func (s *Supervisor) markTaken(name string, seqs []uint64) {
 }
 
 // borrow has a source requeue what it holds, so that an action can receive it.
-func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, queue string, giveBack func(), err error) {
+func (s *Supervisor) borrow(ctx context.Context, name string, consents func() bool) (_ action.Broker, queue string, giveBack func(), err error) {
 	m := s.member(name)
 	if m == nil || m.spec.Broker == nil || m.spec.Broker.Mode != source.Peek {
 		return nil, "", nil, errors.New("actions need a source that reads a queue and requeues its messages")
 	}
 	before := m.Status()
 	cfg := *m.spec.Broker
+	cfg.ModeConsents = cfg.ModeConsents || (!cfg.Adaptive && !cfg.Snapshot) // --mode peek
+	cfg.Prompt = &broker.Prompt{Ask: func(context.Context, string, string) bool { return consents() }}
 	cfg.Shared = nil
 	cfg.Logger = m.log
 	cfg.Version = s.cfg.Version

@@ -104,6 +104,12 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 		cfg.Mode = source.Copy
 		cfg.Exchange = l.Exchange
 		cfg.Bindings = []string{l.Key}
+		if l.AcceptMandatory {
+			cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskMandatory)
+		}
+		if l.AcceptAlternate {
+			cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskAlternate)
+		}
 	case l.Stream:
 		cfg.Mode, cfg.Offset = source.Stream, l.From
 	default:

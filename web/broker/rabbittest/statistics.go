@@ -24,7 +24,9 @@ func (n *Node) ShowsPoller(vhost, queue string) bool {
 type Counters struct {
 	Published int `json:"publish"`
 	// Gets counts each basic.get that has taken a message in manual acknowledgement mode.
-	Gets int `json:"get"`
+	Gets      int `json:"get"`
+	EmptyGets int `json:"get_empty"`
+	Acked     int `json:"ack"`
 }
 
 // Counters returns a queue's totals as an explorer would get them now.

@@ -21,12 +21,20 @@ func DescribeJob(j *action.Job) actions.Job {
 
 	return actions.Job{
 		ID: j.ID, Verb: string(j.Verb), Stage: string(j.Stage), Asked: j.Asked, Offer: offer, Deadline: deadlineOffer(j),
-		Elsewhere: elsewhereOffer(j), NeedsBCC: j.NeedsBCC,
+		Elsewhere: elsewhereOffer(j), NeedsBCC: j.NeedsBCC, ConsentURL: consentURL(j),
 		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines,
 		Total: j.Total, Count: j.Count, Done: j.Done, Sent: j.Report.Done,
 		From: j.From, Brokers: j.Brokers, Targets: j.Targets,
 		Trial: j.Trial, Tried: j.Tried, CameBack: j.CameBack, Undecided: j.TrialResult == string(actionplan.CannotTell),
 	}
+}
+
+// consentURL returns "" unless a queue was left unread for lack of consent.
+func consentURL(j *action.Job) string {
+	if !j.LacksConsent {
+		return ""
+	}
+	return url.Values(j.Asked).Get(selectionField)
 }
 
 // RememberSelection adds the URL that chose the messages to the form, which a job keeps. A link to the job needs that

@@ -60,6 +60,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 		return "", err
 	}
 	r.Dialect = req.Query.Dialect
+	r.ReadAccepted = slices.Contains(form["accept"], string(source.RiskSharedQueue)) || slices.Contains(form["accept"], string(source.RiskDelayedRetry))
 	if !form.Has("m") && !req.Query.Filter.MatchesAll() {
 		r.Filter = req.Query.Filter
 	}

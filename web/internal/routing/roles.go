@@ -95,6 +95,9 @@ func (r *Roles) Of(queue string) Role {
 	return readName(queue).role
 }
 
+// RoleByName returns what a queue's name alone says of it.
+func RoleByName(queue string) Role { return readName(queue).role }
+
 // NamedForFailures reports whether a queue's name speaks for a dead-letter queue, if only ambiguously.
 func NamedForFailures(queue string) bool { return readName(queue).role != WorkQueue }
 

@@ -30,6 +30,10 @@ type Question struct {
 // Lists reports whether the answer is a list of messages.
 func (q *Question) Lists() bool { return !q.Count && q.Top == nil && !q.Failures }
 
+func (q *Question) selects() bool {
+	return (q.Filter != nil && !q.Filter.MatchesAll()) || !q.From.IsZero() || !q.To.IsZero()
+}
+
 // Answer adds up what was found in one part of the messages after another.
 type Answer struct {
 	Question
@@ -98,10 +102,17 @@ func (a *Answer) AdvanceClock() {
 	}
 }
 
+// Counter returns the function that adds a queue's depth to the answer, or nil if the answer needs the messages.
+func (a *Answer) Counter() func(messages uint64) {
+	if !a.Count || a.selects() {
+		return nil
+	}
+	return func(messages uint64) { a.Matched += messages }
+}
+
 // Needs returns how many more messages complete the answer, whichever they are. It returns 0 if there is no such number.
 func (a *Answer) Needs() int {
-	selects := (a.Filter != nil && !a.Filter.MatchesAll()) || !a.From.IsZero() || !a.To.IsZero()
-	if a.Rows == 0 || !a.Lists() || selects || len(a.Order) > 0 {
+	if a.Rows == 0 || !a.Lists() || a.selects() || len(a.Order) > 0 {
 		return 0
 	}
 	return a.Rows - a.listed

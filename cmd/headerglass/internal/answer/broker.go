@@ -29,6 +29,8 @@ type Reading struct {
 	Visit func(context.Context, sources.View) error
 	// Needs is [Answer.Needs]. It lets the reading of a queue stop early, and may be nil.
 	Needs func() int
+	// Counted, if set, gets the number of a queue's ready messages, and the queue is not read. A stream still is.
+	Counted func(messages uint64)
 	// Progress is called several times a second.
 	Progress func(source.Status)
 	// Rules has the rule of each queue whose messages do not all count. Skipped gets sentences about those.
@@ -62,6 +64,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	}
 	cfg.ExitOnError = true
 	cfg.Snapshot = !r.Follow
+	cfg.CountOnly = r.Counted != nil && cfg.Mode == source.Peek
 	cfg.OnPass = func(source.Pass) { b.finish() }
 	consumer, err := broker.New(cfg)
 	if err != nil {
@@ -75,7 +78,12 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	if err = cmp.Or(b.flush(), err); errors.Is(err, ErrEnough) {
 		return sources.Coverage{}, nil
 	}
-	covered := coverageAtEnd(consumer.Status())
+	status := consumer.Status()
+	if cfg.CountOnly {
+		status.Stored = status.Pass.Read
+		r.Counted(status.Stored)
+	}
+	covered := coverageAtEnd(status)
 	if !b.finished.Load() && covered.Why != sources.ShortWindow {
 		covered.Why, covered.TotalKnown = sources.ShortWindow, false
 	}

@@ -1,6 +1,7 @@
 <?php
 // A Symfony Messenger worker without retries, which polls once a second and discards a redelivered message.
-// See TestWorkers_Bystander.
+// See TestWorkers_Bystander. The job "slow" lasts until the file of the second argument exists. A line that begins with
+// "exit" publishes its other words, and stops the worker.
 
 use Symfony\Component\EventDispatcher\EventDispatcher;
 use Symfony\Component\Messenger\Bridge\Amqp\Transport\{AmqpTransport, Connection};
@@ -22,9 +23,15 @@ class Order
 
 $transport = new AmqpTransport(Connection::fromDsn("$argv[1]/work"));
 $transport->setup();
+$handler = function (Order $order) use ($argv) {
+    echo "report: $order->name\n";
+    while ($order->name === 'slow' && !file_exists($argv[2])) {
+        usleep(50_000);
+    }
+};
 $bus = new MessageBus([
     new RejectRedeliveredMessageMiddleware(),
-    new HandleMessageMiddleware(new HandlersLocator([Order::class => [fn (Order $order) => print "report: $order->name\n"]])),
+    new HandleMessageMiddleware(new HandlersLocator([Order::class => [$handler]])),
 ]);
 
 $events = new EventDispatcher();
@@ -37,7 +44,7 @@ $events->addListener(WorkerRunningEvent::class, function (WorkerRunningEvent $ev
     }
     if ($line = fgets(STDIN)) {
         foreach (explode(' ', trim($line)) as $name) {
-            $transport->send(new Envelope(new Order($name)));
+            $name === 'exit' ? $event->getWorker()->stop() : $transport->send(new Envelope(new Order($name)));
         }
     } elseif (feof(STDIN)) {
         $event->getWorker()->stop();

@@ -1,18 +1,17 @@
 package framework
 
-// watermillUUID is in every message that Watermill publishes, unless the application has renamed it.
-const watermillUUID = "_watermill_message_uuid"
+import "github.com/headerglass/headerglass/fieldtable/query"
 
 // NeedsTextHeaders reports whether the message is Watermill's. Its subscriber requeues a message for ever if a header
 // is not a long string, which blocks the queue.
 func (m Message) NeedsTextHeaders() bool {
-	_, published := m.Headers.Get(watermillUUID)
+	_, published := m.Headers.Get(query.WatermillUUID)
 	_, poisoned := m.Headers.Get("reason_poisoned")
 	return published || poisoned
 }
 
 func watermillID(m Message) (string, bool) {
-	id, _ := Text(m.Headers, watermillUUID)
+	id, _ := Text(m.Headers, query.WatermillUUID)
 	return id, id != ""
 }
 

@@ -137,7 +137,7 @@ func (s *wiredSimulation) inTerminal(ctx context.Context, r action.Request) (res
 }
 
 func (s *wiredSimulation) atDesk(ctx context.Context, r action.Request) (result commandResult, _ error) {
-	desk := &action.Desk{Journal: r.Journal, Borrow: func(_ context.Context, queue string) (action.Broker, string, func(), error) {
+	desk := &action.Desk{Journal: r.Journal, Borrow: func(_ context.Context, queue string, _ func() bool) (action.Broker, string, func(), error) {
 		return r.Broker, queue, func() {}, nil
 	}}
 	defer desk.Close()

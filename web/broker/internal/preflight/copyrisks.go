@@ -143,7 +143,7 @@ func alternateRisk(f *Facts) source.Finding {
 	case f.Exchange.Alternate == routing.No, !f.widensRouting():
 		return source.Finding{}
 	case f.Exchange.Alternate == routing.Unknown:
-		return unchecked(source.Warn, "whether exchange %q has an alternate exchange. "+
+		return unchecked(source.Refuse, "whether exchange %q has an alternate exchange. "+
 			"If it has, messages that match only the copy's binding no longer reach the alternate exchange.", f.Name)
 	}
 	return known(source.Refuse, "Exchange %q has an alternate exchange. Messages that match only the copy's binding "+
@@ -178,17 +178,23 @@ func mandatoryRisk(f *Facts) source.Finding {
 	if !f.widensRouting() || f.Exchange.Alternate == routing.Yes {
 		return source.Finding{}
 	}
-	return unchecked(source.Warn, "whether publishers to exchange %q use the mandatory flag. While the copy is bound, "+
-		"a message that matches only its binding is confirmed instead of returned.", f.Name)
+	return unchecked(source.Refuse, "whether publishers to exchange %q use the mandatory flag. While the copy is bound, "+
+		"a message that matches only its binding is confirmed instead of returned.%s", f.Name, f.Exchange.offerKeys())
 }
 
 // widensRouting reports whether the copy's bindings may match a message that no queue receives now.
 func (f *Facts) widensRouting() bool {
 	x := f.Exchange
+	if fedByBroker(f.Name) {
+		return false
+	}
 	return slices.ContainsFunc(f.Bindings, func(key string) bool {
 		return !routing.Covers(x.Type, x.Keys, key) && (x.Type != "direct" || !isWildcard(key))
 	})
 }
+
+// fedByBroker reports whether an exchange is the firehose, or another to which only RabbitMQ itself publishes.
+func fedByBroker(exchange string) bool { return strings.HasPrefix(exchange, "amq.rabbitmq.") }
 
 // offerKeys lists the keys that can be bound without changing what is routable.
 func (x Exchange) offerKeys() string {

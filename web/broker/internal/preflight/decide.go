@@ -22,9 +22,6 @@ func Decide(f *Facts, accepted []source.Risk, remedyFor func(source.Risk) string
 			continue
 		}
 		finding.Risk, finding.Accepted = rule.risk, slices.Contains(accepted, rule.risk)
-		if rule.risk == source.RiskDelayedRetry { // released command lines accept it as delay-queue
-			finding.Accepted = finding.Accepted || slices.Contains(accepted, source.RiskDelayQueue)
-		}
 		if finding.Accepted && finding.Verdict == source.Refuse {
 			finding.Verdict = source.Warn
 		}

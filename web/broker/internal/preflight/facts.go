@@ -12,6 +12,8 @@ type Queue struct {
 	// DeliveryLimit is how often a message may be requeued; once more, and the queue drops or
 	// dead-letters it.
 	DeliveryLimit int64
+	// HasDefaultLimit is set if DefaultLimit applies unless another is set.
+	HasDefaultLimit bool
 	// MayCount is set if it is unknown whether this broker counts the queue's deliveries at all.
 	MayCount     bool
 	SingleActive bool // it serves one consumer at a time
@@ -31,7 +33,7 @@ type Facts struct {
 	Mode     source.Mode
 	Name     string // of the queue or exchange
 	Browses  bool   // peek acquires no message at this broker
-	ByGet    bool   // a queue that may be auto-delete is read with basic.get, which makes no consumer
+	Acts     bool   // the reader is an action
 	Queue    Queue
 	Exchange Exchange
 	Bindings []string // the keys that a copy binds
@@ -49,6 +51,12 @@ type Facts struct {
 	APIFailure error
 	// StoppedBefore is set if the history says that the first message cannot be delivered.
 	StoppedBefore bool
+	// InUse is the sign that an application uses the queue, as a clause, for a reader that needs consent to mark its
+	// messages. FirstMarked is set if the first message had to be read to see that.
+	InUse       string
+	FirstMarked bool
+	// DelayNeedsConsent is set if messages wait, and the reader needs consent to start their retry delay.
+	DelayNeedsConsent bool
 	// HoldsShared is set if peek goes on holding messages beside other consumers. SharedRemedy ends that warning.
 	HoldsShared  bool
 	SharedRemedy string
@@ -86,6 +94,22 @@ func (i *Involvement) Include(other Involvement) {
 // PeekCounts reports whether a requeue uses up one of a message's deliveries.
 func (f *Facts) PeekCounts() bool {
 	return f.Queue.Counts() && !f.Queue.FreeRequeue && !f.Browses
+}
+
+// ByGet reports whether the queue is read with basic.get. That makes no consumer, whose end would delete an auto-delete
+// queue. Beside other consumers that is no risk: their leaving deletes the queue with or without this one.
+func (f *Facts) ByGet() bool {
+	mayBeDeleted := f.Mode == source.Peek && !f.Browses && f.Queue.AutoDelete != routing.No
+	return mayBeDeleted && (f.Acts || f.Consumers <= 0)
+}
+
+// GuardedLimit returns the delivery limit at half of which reading stops. An unknown one is taken to be the default. An
+// action needs no such guess, since it saves a message in its journal before the last delivery.
+func (f *Facts) GuardedLimit() int64 {
+	if !f.Queue.LimitKnown() && f.Queue.HasDefaultLimit && !f.Acts {
+		return DefaultLimit
+	}
+	return f.Queue.DeliveryLimit
 }
 
 // LastDelivery reports whether a requeue drops the message that has just arrived. An unknown limit is taken to be the default.
@@ -138,6 +162,7 @@ func (f *Queue) Complete(b source.Broker) {
 	if b.Product == source.BrokerJ { // it has no federation
 		f.Federated = routing.No
 	}
+	f.HasDefaultLimit = f.Type == "quorum" && rabbit && b.AtLeast(4, 0)
 	f.FreeRequeue = f.Type == "quorum" && rabbit && b.AtLeast(4, 3)
 }
 

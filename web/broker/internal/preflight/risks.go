@@ -45,7 +45,7 @@ func unchecked(v source.Verdict, format string, args ...any) source.Finding {
 
 func autoDeleteRisk(f *Facts) source.Finding {
 	switch {
-	case f.ByGet:
+	case f.ByGet():
 		return source.Finding{}
 	case f.Queue.AutoDelete == routing.Unknown:
 		return unchecked(source.Warn, "whether queue %q is auto-delete. If it is, and has no other consumer, "+
@@ -116,10 +116,14 @@ func lowLimitRisk(f *Facts) source.Finding {
 		}
 		return known(source.Refuse, "%s stopped at a message in queue %q that has been requeued %s, which is over half of "+
 			"its delivery limit. The queue has not shrunk since, so it was not read.", earlier, f.Name, plural.Of(f.RefusedAt, "time"))
-	case q.DeliveryLimit > 0 && q.Near(f.DeliveryCount):
-		return known(source.Refuse, "A message in queue %q has been requeued %s, and reading stops at half of the limit "+
+	case f.GuardedLimit() > 0 && f.DeliveryCount >= f.GuardedLimit()/2:
+		limit := "limit"
+		if !q.LimitKnown() {
+			limit = "default limit"
+		}
+		return known(source.Refuse, "A message in queue %q has been requeued %s, and reading stops at half of the %s "+
 			"of %d. Finding that out has requeued it once more.",
-			f.Name, plural.Of(f.DeliveryCount, "time"), q.DeliveryLimit)
+			f.Name, plural.Of(f.DeliveryCount, "time"), limit, f.GuardedLimit())
 	}
 	return source.Finding{}
 }
@@ -150,6 +154,9 @@ func delayQueueRisk(f *Facts) source.Finding {
 func delayedRetryRisk(f *Facts) source.Finding {
 	switch q := f.Queue; {
 	case !q.FreeRequeue:
+	case q.DelaysRequeue && f.DelayNeedsConsent:
+		return known(source.Refuse, "Queue %q uses delayed retry: a read hides its waiting messages from consumers "+
+			"for the retry delay.", f.Name)
 	case q.DelaysRequeue:
 		return known(source.Warn, "Queue %q uses delayed retry: messages that peek requeues are hidden from consumers "+
 			"for the retry delay, and messages that wait for a retry can be neither read nor counted.", f.Name)
@@ -184,7 +191,19 @@ func singleActiveRisk(f *Facts) source.Finding {
 		"Other consumers wait while headerglass is active, and it receives nothing while another one is.", f.Name)
 }
 
+// InUseText says in whole sentences why the waiting messages of a queue are not read without consent.
+func InUseText(queue, sign string, firstMarked bool) string {
+	const harm = "as redelivered, which some frameworks count as a failure."
+	if firstMarked {
+		return fmt.Sprintf("Queue %q counts as in use: %s. Only that one message was read, and it is now marked %s", queue, sign, harm)
+	}
+	return fmt.Sprintf("Queue %q is in use: %s. A read marks its waiting messages %s", queue, sign, harm)
+}
+
 func sharedQueueRisk(f *Facts) source.Finding {
+	if f.InUse != "" {
+		return known(source.Refuse, "%s", InUseText(f.Name, f.InUse, f.FirstMarked))
+	}
 	if !f.HoldsShared || f.Browses || f.Consumers <= 0 {
 		return source.Finding{}
 	}

@@ -8,6 +8,7 @@
 //   - rise.go: how long a reading or a count follows a depth that rises
 //   - depth.go: which of the ready messages are stored
 //   - use.go: whether an application uses the queue
+//   - consent.go: whether a page or a command must ask before it reads
 //   - scheduled.go: whether short visits are those of a worker
 //   - falls.go: whether an application is behind a fall of the depth
 //   - waiting.go: whether unread messages stay in the queue
@@ -48,8 +49,8 @@ const (
 // Options are fixed for the life of a Machine.
 type Options struct {
 	Style Style
-	// Asks is set if a person can answer questions, and SharedAccepted if a queue in use may be read without one.
-	Asks, SharedAccepted bool
+	// SharedAccepted is set if a queue in use may be read without a request.
+	SharedAccepted bool
 	// Prints is set for a command such as query, which prints each message once. It has no page from which to drop
 	// what has left, and ends too soon to wait for a worker.
 	Prints bool
@@ -58,7 +59,7 @@ type Options struct {
 	Cycle, SamplePause time.Duration
 }
 
-// Event is a Count, Facts, Arrivals, Statistics, DeadLetterQueue, ErrorQueue, Ended, Lost, Suspended or Request.
+// Event is a Count, Facts, Arrivals, Statistics, DeadLetterQueue, ErrorQueue, FirstMessage, Ended, Lost, Suspended or Request.
 type Event interface {
 	apply(*Machine, time.Time) Command
 }
@@ -78,8 +79,8 @@ type Facts struct {
 	Refused bool
 	// Counted is set if a requeue counts as a delivery or may, and Spends if it is known to.
 	Counted, Spends bool
-	// MayDelay is set if it may start a retry delay.
-	MayDelay bool
+	// MayDelay is set if it may start a retry delay, and Delays if it is known to, and the user has not accepted that.
+	MayDelay, Delays bool
 	// NoRepeat is a clause on why only the first read may be unasked; empty if there is no such reason.
 	NoRepeat string
 	// Uncountable is set if neither AMQP nor the management API tells the depth.
@@ -163,6 +164,8 @@ type Ended struct {
 	AlsoCopied int
 	End        source.PassEnd
 	Took       time.Duration
+	// ByGet is set if the messages were fetched with basic.get.
+	ByGet bool
 	// Postponed is set if nothing was read, because the Facts had changed.
 	Postponed bool
 }
@@ -193,4 +196,6 @@ const (
 type Command struct {
 	Verb Verb
 	Plan Plan // of Read and Sample
+	// ChecksFirst is set on a Read or Hold that must report its FirstMessage before it asks for a second.
+	ChecksFirst bool
 }

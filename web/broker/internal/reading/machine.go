@@ -329,13 +329,13 @@ func (m *Machine) lapse(now time.Time) {
 
 	worked := m.use.sinceOpening
 	noWorker := m.deadLetterQueue || (m.errorQueue && m.use.mayBeRedrives())
-	m.use.lapse(now, m.options, noWorker, m.unread() > m.depth.doubted)
+	m.use.lapse(now, noWorker)
 	if worked && !m.use.sinceOpening && m.arrivals.Traces > 0 { // no count has seen a traced message leave
 		m.replaced = true
 	}
 }
 
-func (m *Machine) inUse() bool { return m.use.reason() != "" || m.options.Style == CopyOnly }
+func (m *Machine) inUse() bool { return m.signOfUse() != "" || m.options.Style == CopyOnly }
 
 func (m *Machine) unread() int { return min(m.depth.unread(), m.count.Ready) }
 
@@ -357,6 +357,9 @@ func (e Ended) apply(m *Machine, now time.Time) Command {
 	if e.Read > 0 {
 		m.requeuedAt = now
 		m.depth.staleUntil = now.Add(requeueLag)
+	}
+	if e.ByGet {
+		m.use.ownGets += e.Read
 	}
 	m.audit.read(e.Read, m.arrivals)
 	m.sampled(now, did, e.Read)

@@ -26,10 +26,12 @@ type machineRun struct {
 	arrivals   Arrivals
 	statistics Statistics
 	result     Ended // of each read; a Read of -1 stands for all that were planned
+	first      FirstMessage
 	cutOff     bool
 	backAt     time.Time // the end of the latest outage
 
 	running Command
+	stopped bool // by its first message
 	endsAt  time.Duration
 	shown   []string // the status
 	watched []string // optional parts of it
@@ -38,7 +40,7 @@ type machineRun struct {
 func playMachine(t *testing.T, events []scenarioEvent) string {
 	r := &machineRun{
 		t: t, began: time.Unix(1e9, 0),
-		options:    Options{Asks: true, SampleBudget: 1000, Cycle: time.Hour, SamplePause: 10 * time.Second},
+		options:    Options{SampleBudget: 1000, Cycle: time.Hour, SamplePause: 10 * time.Second},
 		facts:      Facts{TTL: NoTTL},
 		arrivals:   Arrivals{Queue: "private", Traceable: true},
 		statistics: Statistics{Answered: true, Collected: true},
@@ -60,7 +62,7 @@ func playMachine(t *testing.T, events []scenarioEvent) string {
 func (r *machineRun) take(event scenarioEvent) {
 	states := map[string]any{
 		"options": &r.options, "count": &r.count, "facts": &r.facts, "arrivals": &r.arrivals,
-		"statistics": &r.statistics, "result": &r.result,
+		"statistics": &r.statistics, "result": &r.result, "first": &r.first,
 	}
 	argument := strings.Join(event.arguments, " ")
 	n, _ := strconv.Atoi(argument)
@@ -180,6 +182,11 @@ func (r *machineRun) begin(command Command) {
 	}
 
 	r.running = command
+	r.stopped = command.ChecksFirst && command.Plan.Messages > 0 && r.machine.Step(r.now(), r.first).Verb == Interrupt
+	if r.stopped {
+		r.add(r.at, "> stop after the first")
+		r.endsAt = r.at
+	}
 	if r.endsAt == r.at {
 		r.finish()
 	}
@@ -190,6 +197,10 @@ func (r *machineRun) finish() {
 	planned := r.running.Plan.Messages
 	if result.Read < 0 {
 		result.Read = planned
+	}
+	if r.stopped {
+		result.Read = 1
+		result.End = "stopped"
 	}
 	if r.running.Verb != Sample {
 		result.Read = min(result.Read, planned)
@@ -228,6 +239,7 @@ func (r *machineRun) showStatus() {
 		"gaps-closed": v.GapsClosed.After(r.began) && !v.GapsClosed.Before(r.backAt), "sample-pending": v.SamplePending,
 		"added": v.Added > 0, "counted": v.CountedAt.Equal(r.now()),
 		"by-outage": v.Causes.Outage, "by-new-binding": v.Causes.NewBinding, "by-uncopied": v.Causes.Uncopied, "traced": v.Traced,
+		"awaits-use": v.AwaitsUse, "awaits-delay": v.AwaitsDelay, "first-marked": v.FirstMarked,
 		"sample-repeats": v.Sampling != nil && v.Sampling.Repeats,
 	}
 	for _, name := range r.watched {
@@ -257,6 +269,7 @@ func abridged(sentence string) string {
 		"not yet confirmed", "counted more", "Without the broker's statistics", "neither copied nor traced",
 		"left it unread", "left the queue unread", "grew when a worker left", "Another client", "copy is behind",
 		"subscribed", "polls", "fetched", "unacked", "acknowledged", "keep leaving", "another headerglass", "briefly", "polled it before",
+		"first message",
 	} {
 		if strings.Contains(sentence, phrase) {
 			return strings.ToLower(phrase)

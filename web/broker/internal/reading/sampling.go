@@ -47,7 +47,7 @@ func (s *sampling) stop() {
 	s.stopped = true
 }
 
-// samplesUnasked reports whether samples are the only way to serve a user who cannot be asked.
+// samplesUnasked reports whether samples are the only way to serve a user who has consented, and has no button for them.
 func (m *Machine) samplesUnasked(now time.Time) bool {
 	if m.sampling.stopped || m.count.Consumers == 0 || m.facts.Refused || m.options.Style == CopyOnly {
 		return false
@@ -55,7 +55,7 @@ func (m *Machine) samplesUnasked(now time.Time) bool {
 
 	// Otherwise, opening one queue too many would mark the messages of another's workers.
 	uncopyable := m.arrivals.Copies == 0 && !m.arrivals.OverQuota
-	return m.options.Style == Peek || (!m.options.Asks && uncopyable && m.bypassed(now))
+	return m.options.Style == Peek || (m.options.Prints && m.options.SharedAccepted && uncopyable && m.bypassed(now))
 }
 
 func (m *Machine) planSamples(now time.Time) {

@@ -21,15 +21,18 @@ const (
 	rereadPerMessage = 10 * time.Millisecond
 )
 
+// DelaySign is the clause on a queue with delayed retry.
+const DelaySign = "each requeue starts the retry delay"
+
 func (m *Machine) decide(now time.Time) Command {
 	switch {
 	case m.refused(), m.released:
 	case m.holdDue(now):
 		m.served, m.want = m.want, wantNothing
-		return Command{Verb: Hold}
+		return Command{Verb: Hold, ChecksFirst: m.checksFirst()}
 	case m.passDue(now):
 		m.served, m.want = m.want, wantNothing
-		return Command{Verb: Read, Plan: m.passPlan()}
+		return Command{Verb: Read, Plan: m.passPlan(), ChecksFirst: m.checksFirst()}
 	case m.sampleDue(now):
 		return Command{Verb: Sample, Plan: Plan{Messages: m.sampling.left, Shared: true, Brief: true, Sample: true}}
 	}
@@ -49,21 +52,19 @@ func (m *Machine) holdDue(now time.Time) bool {
 	}
 
 	allowed := m.want == wantRequested || m.requeuedAt.IsZero() || !m.facts.Spends
+	consented := m.want == wantRequested || !m.awaitsConsent()
 	switch m.options.Style {
-	case HoldAlone, Peek:
+	case Peek:
 		return allowed
+	case HoldAlone:
+		return allowed && consented
 	case Follow:
 		// After an outage the count may come before the copy. A hold would outlast that moment, and starve a poller.
 		copyReturns := m.arrivals.reconnecting() && m.arrivals.Copies > 0
 		blind := m.facts.Uncountable || (m.facts.Counted && m.arrivals.Bindings == 0 && !copyReturns)
-		return allowed && blind && (!m.inUse() || m.scriptConsents())
+		return allowed && blind && consented && (!m.inUse() || (m.readsAtOpening() && m.use.client != poller))
 	}
 	return false
-}
-
-// scriptConsents reports whether starting an explorer that cannot ask stands for consent to the pass at opening.
-func (m *Machine) scriptConsents() bool {
-	return !m.options.Asks && m.want == wantBacklog && (m.count.Consumers > 0 || m.use.client != poller)
 }
 
 func (m *Machine) passDue(now time.Time) bool {
@@ -89,7 +90,7 @@ func (m *Machine) passWanted(now time.Time) bool {
 		return false
 	}
 
-	if m.want == wantBacklog && (m.options.SharedAccepted || m.scriptConsents()) {
+	if m.readsAtOpening() {
 		return true
 	}
 	if m.count.Consumers > 0 || (m.inUse() && !m.options.SharedAccepted) {
@@ -102,7 +103,7 @@ func (m *Machine) passWanted(now time.Time) bool {
 // outdated reports whether a pass is due because stored messages have left the queue.
 func (m *Machine) outdated(now time.Time) bool {
 	age := now.Sub(m.lastAt)
-	if !m.options.Asks && m.change().Any() && age >= m.options.Cycle { // nobody presses Refresh for a script
+	if m.change().Any() && age >= m.options.Cycle && m.fallsHarmless(now) { // nobody presses Refresh for a script
 		return true
 	}
 
@@ -125,6 +126,8 @@ func (m *Machine) noRepeat() string {
 	switch {
 	case m.facts.TTL < readableTTL:
 		return "messages expire within a second"
+	case m.facts.Delays:
+		return DelaySign
 	case m.requeuedAt.IsZero():
 		return ""
 	case m.facts.TTL < repeatableTTL:
@@ -139,19 +142,13 @@ func (m *Machine) noRepeat() string {
 func (m *Machine) mustWait(now time.Time) bool {
 	fellLately := m.depth.removed > 0 || now.Sub(m.falls.last) < fallWindow
 	doubt := !m.audit.latest.Collected || (fellLately && !m.fallsHarmless(now))
-	switch {
-	case !m.options.Asks && m.want == wantBacklog:
-		doubt = m.use.mayPoll
-	case m.options.Prints:
-		doubt = false
-	}
 
 	waited := now.Sub(m.depth.unreadSince)
 	if !m.expiring(now) {
 		waited = min(waited, now.Sub(m.depth.dippedAt))
 	}
 	alone := m.count.Consumers == 0 && !m.options.SharedAccepted
-	return doubt && alone && m.depth.unread() > 0 && waited < waitTime
+	return doubt && !m.options.Prints && alone && m.depth.unread() > 0 && waited < waitTime
 }
 
 func (m *Machine) passPlan() Plan {

@@ -9,7 +9,7 @@ const (
 	identifyAfter = time.Second
 	// quietTime is how long a sign of use lasts at least.
 	quietTime = 30 * time.Second
-	// pollerTime is how long the sign of a poller lasts where nobody can be asked.
+	// pollerTime is how far apart two gets with acks may be to show a poller.
 	pollerTime = 15 * time.Minute
 	// pollerGets is how many empty results of basic.get show a worker that polls: now if they came within a minute,
 	// and otherwise in the past.
@@ -36,8 +36,10 @@ type use struct {
 	// sinceOpening is set if the client has had the chance to take a message between two counts, and everWorked if
 	// any client has.
 	sinceOpening, everWorked bool
-	// mayPoll is set if the statistics at the opening showed a person, who may be a poller that has just started.
-	mayPoll bool
+	// job is the sign that a FirstMessage has given. No click ends it, since the next unasked pass would mark another job.
+	job string
+	// vouched is set once the user has said that nobody uses the queue.
+	vouched bool
 	// takenAt is when gets with acks were last reported.
 	takenAt time.Time
 
@@ -51,6 +53,7 @@ type use struct {
 	openedAt    time.Time  // of the first answer
 	inAction    bool
 	ownUntil    time.Time // earlier gets are of our own action, or the user has vouched for them
+	ownGets     int       // of our own reads, which the statistics have yet to report
 }
 
 // visit is an unbroken series of counts with a consumer.
@@ -63,6 +66,8 @@ type visit struct {
 // reason is the sign of use as a clause, or "".
 func (u *use) reason() string {
 	switch {
+	case u.job != "":
+		return u.job
 	case u.client != nobody:
 		return u.sign
 	case u.visit.long && u.visit.headerglass:
@@ -71,6 +76,14 @@ func (u *use) reason() string {
 		return subscribedSign
 	}
 	return ""
+}
+
+// reasonAtRest is reason for a command on a dead-letter queue.
+func (u *use) reasonAtRest() string {
+	if u.job == "" && u.listsWorker && !u.visit.since.IsZero() {
+		return subscribedSign
+	}
+	return u.job
 }
 
 const subscribedSign = "a consumer has subscribed"
@@ -93,12 +106,13 @@ func (u *use) noteEarlier(at time.Time, who client, sign string) {
 func (u *use) end() {
 	u.client = nobody
 	u.sinceOpening = false
-	u.mayPoll = false
 }
 
 // overrule ends the use on the user's word.
 func (u *use) overrule(now time.Time) {
 	u.end()
+	u.job = ""
+	u.vouched = true
 	u.shortVisits = shortVisits{}
 	u.ownUntil = now
 }
@@ -111,9 +125,9 @@ func (u *use) dismiss(now time.Time) {
 	}
 }
 
-// lapse ends a use whose signs have stopped. A deployment looks like a stopped worker, so where the page can ask, only
-// a click ends the use of a work queue.
-func (u *use) lapse(now time.Time, o Options, deadLetterQueue, unread bool) {
+// lapse ends a use whose signs have stopped. A deployment looks like a stopped worker, so only a click ends the use
+// of a work queue.
+func (u *use) lapse(now time.Time, deadLetterQueue bool) {
 	quiet := now.Sub(u.signAt)
 	if quiet < quietTime || now.Sub(u.ownUntil) < quietTime { // our own action hides the gets of a poller
 		return
@@ -122,15 +136,7 @@ func (u *use) lapse(now time.Time, o Options, deadLetterQueue, unread bool) {
 		return
 	}
 
-	switch {
-	case deadLetterQueue, u.client == person:
-		u.end()
-	case o.Asks:
-	case u.client == poller, o.Prints:
-		if quiet >= pollerTime {
-			u.end()
-		}
-	case unread:
+	if deadLetterQueue || u.client == person {
 		u.end()
 	}
 }
@@ -204,7 +210,10 @@ func (u *use) statistics(now time.Time, s Statistics, o Options) (acked bool) {
 		return false
 	}
 
-	if s.Gets > before.Gets {
+	gets := max(s.Gets-before.Gets, 0)
+	own := min(gets, u.ownGets)
+	u.ownGets -= own
+	if gets > own {
 		u.noteGets(now, s, s.GetIntervals > 0 && s.Acked > before.Acked)
 	}
 	// Without a get, the messages may be those of another explorer's pass.
@@ -244,10 +253,10 @@ func (u *use) noteGets(now time.Time, s Statistics, taken bool) {
 	}
 }
 
-// notePastPoller makes the page ask before it marks the jobs of a worker that was stopped long ago. Acks would be no
+// notePastPoller makes a reader ask before it marks the jobs of a worker that was stopped long ago. Acks would be no
 // sign, since every queue that was ever consumed has them. The sign is dated to lapse at once on a dead-letter queue.
 func (u *use) notePastPoller(now time.Time, emptyGets int, o Options) {
-	asks := o.Asks && !o.SharedAccepted && o.Style == Follow
+	asks := !o.SharedAccepted && (o.Style == Follow || o.Style == HoldAlone)
 	if asks && emptyGets >= pollerGets && u.client == nobody {
 		u.noteEarlier(now.Add(-quietTime), subscriber, pastPollerSign)
 	}
@@ -256,16 +265,17 @@ func (u *use) notePastPoller(now time.Time, emptyGets int, o Options) {
 // atOpening looks for an application in the statistics of the minute before. It ignores a basic.get whose message
 // was requeued, which is how the management UI shows messages.
 func (u *use) atOpening(now time.Time, s Statistics, onlyHeaderglass bool) {
+	s.RecentAck = s.RecentAck && !s.OwnAction
 	getAt := now.Add(-s.SinceGet)
-	u.mayPoll = s.RecentAck && s.GetIntervals > 0
-	if u.mayPoll {
+	mayPoll := s.RecentAck && s.GetIntervals > 0
+	if mayPoll {
 		u.takenAt = getAt
 	}
 
 	switch {
 	case showsPoller(s):
 		u.note(getAt, poller, pollerSign)
-	case u.mayPoll, s.EmptyGets > 0:
+	case mayPoll, s.EmptyGets > 0:
 		u.noteEarlier(getAt, person, personSign)
 	case s.RecentAck: // on a dead-letter queue that was a redrive, so the sign is dated to lapse at once
 		u.noteEarlier(now.Add(-quietTime), subscriber, "messages were acknowledged in the minute before it was opened")

@@ -31,6 +31,9 @@ type View struct {
 	// NoRepeat is a clause on why the queue is not read unasked, and Cost one on what a read does to it.
 	NoRepeat, Cost                             string
 	AtWindow, Released, Suspended, Uncountable bool
+	// AwaitsUse and AwaitsDelay are set while unread messages wait for consent: to be marked beside an application, or to
+	// be hidden for a retry delay. FirstMarked is set if a FirstMessage has shown the use.
+	AwaitsUse, AwaitsDelay, FirstMarked bool
 	// Standby is set while a read would get nothing, because the queue serves only another consumer.
 	Standby bool
 	// BacklogRead is set once no message from before the opening is left to read.
@@ -54,7 +57,7 @@ func (m *Machine) View(now time.Time) View {
 	v := View{
 		Count: m.count, CountedAt: m.countedAt, ReadAt: m.lastAt, Doing: m.doing, Cost: m.facts.NoRepeat,
 		Unread: m.unread(), HeldElsewhere: max(m.audit.unackedUnseen, m.heldAtCount),
-		Shared: m.shared(), Worked: m.worked(), Worker: m.hasWorker(now), InUse: m.use.reason(),
+		Shared: m.shared(), Worked: m.worked(), Worker: m.hasWorker(now), InUse: m.signOfUse(),
 		Unverified: m.doubt(now), NoRepeat: m.noRepeat(),
 		AtWindow: m.atWindow(), Released: m.released && m.doing == Wait, Suspended: m.suspended, Uncountable: m.facts.Uncountable,
 		BacklogRead: m.backlogRead, GapsClosed: m.gapsClosed(), Standby: m.facts.SingleActive && m.count.Consumers > 0,
@@ -65,7 +68,7 @@ func (m *Machine) View(now time.Time) View {
 	catchingUp := !m.audit.start.caughtUp && m.audit.latest.Collected
 	v.WantsExchanges = !m.audit.started() || catchingUp || now.Sub(m.opened) < statisticsLag
 	v.WantsStatistics = m.use.unidentified(now, m.audit.latest)
-	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced || m.use.visit.long
+	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced || m.use.visit.long || m.options.Prints
 
 	v.OnlyDoubted = v.Unread > 0 && v.Unread <= m.depth.doubted
 	v.Added = max(v.Unread-m.last.Unread, 0)
@@ -76,6 +79,13 @@ func (m *Machine) View(now time.Time) View {
 	// Only the next count shows what has arrived during a long pass.
 	uncounted := m.last.Took > CountEvery && m.countedAt.Before(m.lastAt)
 	v.Reading = m.doing == Read || uncounted || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
+
+	unasked := v.Unread > 0 && !v.Reading && m.doing == Wait && (m.options.Style == Follow || m.options.Style == HoldAlone)
+	lasting := !v.JustArrived || (m.options.Prints && !m.backlogRead) // a command may end before they are overdue
+	visitedByUs := m.use.visit.headerglass && m.use.client == nobody
+	v.AwaitsUse = unasked && lasting && v.InUse != "" && !visitedByUs && !m.options.SharedAccepted
+	v.AwaitsDelay = unasked && lasting && m.facts.Delays
+	v.FirstMarked = m.use.job != ""
 
 	if v.Shared {
 		v.Missed = m.missed()
@@ -104,7 +114,7 @@ func (m *Machine) shared() bool {
 // dead-letter queue is about those that are in it.
 func (m *Machine) owesTraffic() bool { return m.use.everWorked && !m.deadLetterQueue }
 
-// hasWorker reports whether an application takes messages now. A script cannot wait to see whether the consumer that it
+// hasWorker reports whether an application takes messages now. A command cannot wait to see whether the consumer that it
 // finds at the opening stays.
 func (m *Machine) hasWorker(now time.Time) bool {
 	if m.options.Style == CopyOnly { // it does not count the queue
@@ -115,7 +125,7 @@ func (m *Machine) hasWorker(now time.Time) bool {
 	if visit.since.IsZero() || visit.headerglass {
 		return m.use.polledLately(now)
 	}
-	return m.inUse() || (!m.options.Asks && visit.since.Equal(m.opened))
+	return m.inUse() || (m.options.Prints && visit.since.Equal(m.opened))
 }
 
 func (m *Machine) worked() bool {

@@ -247,7 +247,7 @@ func (s *simulation) checkConsent() {
 	s.note("    a pass begins with %d ready", len(s.broker.queue.ready))
 
 	switch {
-	case s.kind != simAsking:
+	case s.kind == simSnapshot, s.kind == simPeeking:
 	case s.consents > 0:
 		s.consents--
 	case s.knownInUse != "" && s.stillInUse():

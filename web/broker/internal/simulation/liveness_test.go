@@ -104,7 +104,7 @@ func (s *simulation) checkReasons() {
 	switch {
 	case !status.State.Ready() && status.State != source.Paused:
 		s.fail("still %s: %s", status.State, status.Error)
-	case following.InUse != "" && !s.mayBeInUse(unshown != nil):
+	case following.InUse != "" && !s.mayBeInUse():
 		s.fail("still in use, because %s", following.InUse)
 	case following.Worker && s.worker == nil:
 		s.fail("a worker is reported that has left")
@@ -145,7 +145,7 @@ func (s *simulation) following() source.Following {
 }
 
 // mayBeInUse is the rule of how long a sign of use lasts, a minute or more after the last one.
-func (s *simulation) mayBeInUse(unread bool) bool {
+func (s *simulation) mayBeInUse() bool {
 	b := s.broker
 	knownAsDeadLetters := b.DeadLetters && (!b.NoAPI || s.storedCount > 0)
 	if s.worker != nil || knownAsDeadLetters {
@@ -163,9 +163,7 @@ func (s *simulation) mayBeInUse(unread bool) bool {
 		subscribed = subscribed || s.redrives > 0
 	}
 
-	// For a script a poller's use ends after 15 minutes, which is longer than a seeded history.
-	lapses := s.kind != simAsking && unread && !s.readsAreCostly()
-	return polled || (subscribed && !lapses)
+	return polled || subscribed
 }
 
 // twiceInAMinute needs only the second event to be after since: a click does not end the sign that it has just given.

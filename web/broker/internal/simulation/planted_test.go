@@ -25,7 +25,7 @@ func TestPlantedBugs(t *testing.T) {
 		{"complete without evidence", reading + "view.go", "return cmp.Or(m.audit.doubt(", "_ = cmp.Or(m.audit.doubt("},
 		{"a pass does not requeue", "../../peek_pass.go", "s.closeChannel(true)", "s.unsubscribe(true)"},
 		// These break no invariant, and only liveness notices them.
-		{"a dead-letter queue stays in use", reading + "use.go", "case deadLetterQueue, u.client == person", "case u.client == person"},
+		{"a dead-letter queue stays in use", reading + "use.go", "if deadLetterQueue || u.client == person", "if u.client == person"},
 		{"what has left is never marked", reading + "schedule.go", "return fell && ", "return false && fell && "},
 		{"a warning outlasts its worker", reading + "view.go", "(!m.hasWorker(now) &&", "(!m.shared() &&"},
 	} {

@@ -63,15 +63,16 @@ func TestSimulation_DeadLetterQueueRecovers(t *testing.T) {
 	}, simAsking, simScripted)
 }
 
-func TestSimulation_AScriptOutwaitsAPoller(t *testing.T) {
-	runScenarios(t, []simScenario{{name: "for 15 minutes", setup: simSetup{Quorum: true, Unbound: true}, history: func(s *simulation) {
+func TestSimulation_NobodyOutwaitsAPoller(t *testing.T) {
+	runScenarios(t, []simScenario{{name: "until a click", setup: simSetup{Quorum: true, Unbound: true}, history: func(s *simulation) {
 		s.poll(1, simJob)
 		s.openSettled()
 		s.stopWorker()
 		s.publish("", 5)
-		s.wait(14 * time.Minute)
+		s.wait(16 * time.Minute)
 		s.expectMarked(0)
-		s.wait(time.Minute)
+		s.consent()
+		s.wait(simSettle)
 		s.expectAgreement()
 	}}}, simScripted)
 }

@@ -117,6 +117,8 @@ func TestSimulation_StuckWorkerIsNamed(t *testing.T) {
 		s.subscribe(60, simStuck)
 		s.open()
 		s.wait(simSettle)
+		s.consent()
+		s.wait(simSettle)
 		s.expectNeverComplete()
 		s.expect("40 read and 60 named", func() bool { return s.status.Stored == 40 && s.status.HeldElsewhere == 60 })
 		s.expect("40 requeued", func() bool { return len(s.broker.queue.ready) == 40 })

@@ -3,6 +3,8 @@ package simulation
 import (
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // These histories were found by seeds. As scenarios, they outlast a change to the dice.
@@ -93,13 +95,16 @@ func TestSimulation_RareTimings(t *testing.T) {
 			s.poll(20, simStuck)
 			s.wait(simSettle)
 			s.open()
-			s.wait(time.Second)
+			s.wait(simShowsWithin)
+			s.press(source.TakeSample)
 			s.trickle("", 40, simPace)
 			s.wait(simSettle)
 			s.expect("a sample", func() bool { return s.storedCount > 0 })
 			s.poll(20, simJob)
 			s.wait(simShowsWithin)
 			s.stopWorker()
+			s.wait(simSettle)
+			s.consent()
 			s.expectLive("")
 		}},
 	}, simScripted)

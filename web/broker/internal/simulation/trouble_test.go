@@ -142,8 +142,7 @@ func TestSimulation_StoppedPoller(t *testing.T) {
 	runScenarios(t, []simScenario{
 		{name: "the page asks", history: opens(0)},
 		{name: "not for a dead-letter queue", setup: simSetup{DeadLetters: true, Unbound: true}, history: opens(10)},
-	}, simAsking)
-	runScenarios(t, []simScenario{{name: "a script reads", history: opens(10)}}, simScripted)
+	}, simAsking, simScripted)
 }
 
 func TestSimulation_Outages(t *testing.T) {

@@ -24,7 +24,7 @@ type simReader string
 
 const (
 	simAsking   simReader = "asking"
-	simScripted simReader = "scripted" // it cannot ask
+	simScripted simReader = "scripted" // it needs a flag where a read costs a delivery
 	simSnapshot simReader = "snapshot"
 	simPeeking  simReader = "peek" // only in scenarios
 )
@@ -125,6 +125,7 @@ func (s *simulation) open() {
 	cfg := broker.Config{
 		URL: "amqp://127.0.0.1:1/", Queue: simQueueName, Archive: s.archive,
 		Adaptive: s.kind != simPeeking, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot,
+		ModeConsents:          s.kind == simSnapshot,
 		AcceptRedeliveryCount: s.broker.CountAccepted,
 	}
 	if s.kind == simAsking { // as an explorer; a script takes the path of an unshared connection

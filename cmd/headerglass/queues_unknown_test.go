@@ -1,0 +1,137 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+func TestNodeCompatAnUnknownLimitCountsAsTheDefault(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("dlq", amqp.Table{"x-queue-type": "quorum"}, 5)
+	state := environment{"XDG_STATE_HOME=" + t.TempDir()}
+
+	const runs = 25
+	read := 0
+	for range runs {
+		a.untilWaiting(t, "dlq", 5)
+		code, _, errs := runCLIWith(t, state, "", "query", a.url, "dlq", "--management", "off", "--accept", "redelivery-count,unknown-limit")
+		if code == exitOK {
+			read++
+		} else {
+			wantSaid(t, errs, "--accept low-limit")
+		}
+	}
+
+	want := runs // there is no default limit, or a requeue does not count
+	if a.node.AtLeast(4, 0) && !a.node.AtLeast(4, 3) {
+		want = 10
+	}
+	if read != want {
+		t.Errorf("%d runs have read the queue, want %d", read, want)
+	}
+	a.take("dlq", 5, false)
+}
+
+func TestNodeCompatAnAutoDeleteQueueSurvivesEveryRead(t *testing.T) {
+	t.Parallel()
+	for _, user := range []string{"administrator", "read only"} {
+		t.Run(user, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			n := 150
+			a.fill(t, "temporary", true, nil, n)
+			args := []string{a.url, "temporary"}
+			if user == "read only" {
+				_, flags := a.limitedUser("^$", "^$")
+				args = append(args, strings.Split(flags, "|")[1:]...)
+			}
+
+			// From RabbitMQ 4.3 on, such a user may be unable to count, so that no answer is known to be complete.
+			_, out, errs := runCLI(t, "", append([]string{"query"}, args...)...)
+			if got := strings.Count(out, "\n"); got != n {
+				t.Errorf("query has printed %d messages, want %d: %s", got, n, errs)
+			}
+			a.untilWaiting(t, "temporary", n)
+			runCLI(t, "", append([]string{"export", "--out", filepath.Join(a.dir, "out.jsonl")}, args...)...)
+			a.untilWaiting(t, "temporary", n)
+
+			for _, mode := range []string{"--mode=snapshot", "--hold=1m", "--mode=peek", "--window=auto"} {
+				site, end := startPicking(t, append(args, mode)...)
+				awaitMatches(t, site, "", n)
+				if mode != "--mode=snapshot" {
+					a.put("", "temporary", n, n+1)
+					n++
+					awaitMatches(t, site, "", n)
+				}
+				end()
+				a.untilWaiting(t, "temporary", n)
+			}
+		})
+	}
+}
+
+func TestNodeACopyThatWidensRoutingNeedsConsent(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.exchange("shop", "topic", "q", "order.placed")
+	copies := func(key string, more ...string) []string {
+		return append([]string{a.url, "--exchange", "shop", "--binding", key}, more...)
+	}
+
+	for want, args := range map[string][]string{
+		"--accept mandatory":          copies("order.#"),
+		"--accept alternate-exchange": copies("order.placed", "--management", "off", "--accept", "mandatory"),
+	} {
+		code, _, errs := runCLI(t, "", append([]string{"query"}, args...)...)
+		if code != exitFailed || !strings.Contains(errs, want) {
+			t.Errorf("%q: exit code %d, want 1 and %s: %s", args, code, want, errs)
+		}
+	}
+
+	for _, args := range [][]string{
+		copies("order.placed"), copies("order.#", "--accept", "mandatory"),
+		{a.url, "--exchange", "amq.rabbitmq.trace", "--management", "off"},
+	} {
+		site, end := startPicking(t, args...)
+		sourcesWhen(t, site, "it copies", func(s checkedSource) bool { return s.State == "consuming" })
+		end()
+	}
+}
+
+func TestNodeThePageAsksBeforeACopyThatWidensRouting(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.exchange("shop", amqp.ExchangeTopic, "q", "order.placed")
+	site, end := startPicking(t, a.url)
+	defer end()
+	_, token, _ := strings.Cut(string(get(t, site+"/queues?copy=1", http.StatusOK)), `name="token" value="`)
+	token, _, _ = strings.Cut(token, `"`)
+	form := url.Values{"token": {token}, "do": {"copy"}, "exchange": {"shop"}, "key": {"order.#"}}
+
+	wantSaid(t, postForm(t, site+"/queues", form), "mandatory flag", "Copy anyway")
+	if got := getJSON[struct{ Sources []checkedSource }](t, site+"/api/sources").Sources; len(got) > 0 {
+		t.Fatalf("before the consent: got %+v, want no source", got)
+	}
+
+	form.Set("anyway", "1")
+	postForm(t, site+"/queues", form)
+	sourcesWhen(t, site, "it copies", func(s checkedSource) bool { return s.State == "consuming" })
+}
+
+// postForm returns the page that a form leads to.
+func postForm(t *testing.T, address string, form url.Values) string {
+	t.Helper()
+	response, err := http.PostForm(address, form) // #nosec G107 G704 -- the test's own server
+	noError(t, err)
+	page, err := io.ReadAll(response.Body)
+	noError(t, err)
+	noError(t, response.Body.Close())
+	return string(page)
+}
