@@ -7,6 +7,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 )
 
@@ -67,7 +68,13 @@ func TestNodeCompatEqualDeadLettersAreSentOnce(t *testing.T) {
 	}
 
 	request.Broker, request.Queue = newRouter(t, cfg), "c"
+	if report, err := action.Run(t.Context(), request); err != nil || report.Done != 0 {
+		t.Errorf("named alone: got %+v, %v, want none sent", report, err)
+	}
+
+	cfg.Accept = append(cfg.Accept, source.RiskDuplicates)
+	request.Broker = newRouter(t, cfg)
 	if report, err := action.Run(t.Context(), request); err != nil || report.Done != 4 {
-		t.Errorf("named alone: got %+v, %v, want 4 sent", report, err)
+		t.Errorf("with duplicates accepted: got %+v, %v, want 4 sent", report, err)
 	}
 }
