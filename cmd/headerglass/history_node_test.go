@@ -190,6 +190,7 @@ func peekAfterDrain(t *testing.T, node *rabbittest.Node) {
 	eventual(t, "the history is full", func() bool {
 		return bytes.Contains(get(t, site+"/api/sources", http.StatusOK), []byte("--history-drop-oldest"))
 	})
+	wantSaid(t, string(get(t, site+"/api/sources", http.StatusOK)), "no age limit unless one was given", "--history-age")
 	end()
 	expectCounts(t, p.dir, n+5)
 	p.expectReady(t, "q", 5)
