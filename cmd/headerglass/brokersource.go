@@ -36,6 +36,8 @@ type brokerSource struct {
 	needs      func() int    // see answer.Reading; nil: every message
 	counted    func(uint64)  // see answer.Reading
 	dropped    *atomic.Int64 // nil until a broker is read
+
+	sourceNames []string // of the queues that read has found
 }
 
 // accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
@@ -145,6 +147,7 @@ func (f *brokerSource) read(
 	reading.Redact = planRedaction(std)
 	found, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
 	queues := found.list
+	f.sourceNames = found.sourceNames()
 	reading.Rules = found.rules
 	reading.Twins = found.newTwins(cfg, journal)
 	reading.Skipped = func(notes []string) {

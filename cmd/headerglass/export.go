@@ -97,7 +97,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	if err := c.write(std, func(w io.Writer) error {
 		file, err := f.Begin(w, export.Selection{
 			Filter: q.Filter, Dialect: q.Dialect, DialectOf: a.DialectOf, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
-			Late: unsearched, Sourced: c.several(),
+			Late: unsearched, Sourced: c.several(), Sources: func() []string { return c.sourceNames },
 		})
 		if err != nil {
 			return err

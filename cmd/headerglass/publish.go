@@ -3,7 +3,6 @@ package main
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -137,7 +136,6 @@ func (c *publishCmd) Run(ctx context.Context, std stdio, line commandLine) error
 			return usageError{"--to takes a queue, and not a broker's address: give that with --amqp"}
 		}
 		access := accessToBroker{connectionFlags: c.connectionFlags, Management: c.Management, Accept: c.Accept}
-		access.Management.value = cmp.Or(access.Management.value, managementAuto)
 		if cfg, err = access.firstConfig(ctx, std.err); err != nil {
 			return err
 		}

@@ -343,3 +343,38 @@ func TestNodePublishToKeepsWithinAPolicysLimit(t *testing.T) {
 	a.publishTo(exitFailed, "short-unseen", a.numberedFile(300, "key")+"|--management|off", "Could not check the length limit",
 		"may have dropped them", "not sent: 29")
 }
+
+func TestNodeAnExportRecordsItsEmptyQueues(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.service("a", "a.dlq", nil, 0, 5)
+	a.service("b", "b.dlq", nil, 0, 0)
+
+	var files []string
+	save := func(name string, args ...string) {
+		files = append(files, filepath.Join(a.dir, name))
+		a.ask(exitOK, append([]string{"export", "--out", files[len(files)-1]}, args...)...)
+		a.untilWaiting(t, "a.dlq", 5)
+	}
+	save("pattern.jsonl", "--queue", "*.dlq")
+	save("found.jsonl", "--dead-letters")
+	for _, format := range []string{"jsonl", "zip", "parquet", "pcapng"} {
+		save("named."+format, "--queue", "a.dlq", "--queue", "b.dlq")
+		save("converted."+format, files[len(files)-2])
+	}
+	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--queue", "a.dlq", "--queue", "b.dlq")
+	awaitRead(t, site, 5)
+	files = append(files, a.file(t, "page.jsonl", get(t, site+"/export.jsonl", http.StatusOK)))
+	end()
+	a.untilWaiting(t, "a.dlq", 5)
+
+	for _, file := range files {
+		a.take("a.dlq", 5, false)
+		a.publishTo(exitOK, "a.dlq", file, "5 messages confirmed")
+		a.publishTo(exitOK, "b.dlq", file, `0 messages recorded for "b.dlq"`, "Nothing was published")
+		a.expectOnly(map[string]int{"a.dlq": 5})
+	}
+
+	save("one.jsonl", files[0], "-q", `$queue = 'a.dlq'`)
+	a.publishTo(exitOK, "b.dlq", files[len(files)-1], "5 messages confirmed")
+}
