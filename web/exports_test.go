@@ -443,7 +443,7 @@ func TestRoundTrip(t *testing.T) {
 	// cut off in the length of its table
 	f.add(message{payload: []byte{0, 60, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x20, 0, 1}})
 	for _, path := range []string{"/export.jsonl", "/export.zip", "/export.pcapng", "/export.parquet"} {
-		got := reread(t, f.get(path).want(http.StatusOK).body).Snapshot()
+		got := reread(t, f.get(path+"?cut=any").want(http.StatusOK).body).Snapshot()
 		if got.Len() != f.archive.Snapshot().Len() {
 			t.Fatalf("%s: %d messages, want %d", path, got.Len(), f.archive.Snapshot().Len())
 		}

@@ -110,7 +110,7 @@ func TestSoakMemoryIsBounded(t *testing.T) {
 	}
 	load.Go(func() {
 		for ctx.Err() == nil {
-			get("/export.jsonl?limit=2000")
+			get("/export.jsonl?limit=2000&cut=any")
 		}
 	})
 

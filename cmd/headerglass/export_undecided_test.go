@@ -1,6 +1,9 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -109,5 +112,82 @@ func TestNodeTheMenusAdviceGetsTheUndecidedOfAHistory(t *testing.T) {
 	asked(t, "", "export", all, "-o", failed, "-q", "$body.status = failed")
 	if cut := cutIn(t, failed, bodies[:7]); cut > 0 {
 		t.Errorf("%d bodies are cut", cut)
+	}
+}
+
+func TestNodeOurOwnLimitsMakeAnAnswerIncomplete(t *testing.T) {
+	t.Parallel()
+	order := func(padding int) []byte {
+		return fmt.Appendf(nil, `{"lines":%q,"status":"failed"}`, strings.Repeat("x", padding))
+	}
+	packed := func(body []byte) []byte {
+		var b bytes.Buffer
+		w := gzip.NewWriter(&b)
+		_, err := w.Write(body)
+		noError(t, errors.Join(err, w.Close()))
+		return b.Bytes()
+	}
+
+	for _, tt := range []struct {
+		name                string
+		other               []byte
+		ofQueue, ofExplorer int
+	}{
+		{"larger than an explorer keeps", order(100_000), exitOK, exitIncomplete},
+		{"larger than is decompressed", packed(order(300_000)), exitIncomplete, exitIncomplete},
+		{"damaged", packed(order(10))[:25], exitOK, exitOK},
+		{"large and no JSON", bytes.Repeat([]byte("plain words "), 10_000), exitOK, exitOK},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			q := &busyQueue{publishing: startPublishing(t), t: t}
+			q.fill(t, "orders.dlq", false, nil, 0)
+			q.sendBodies("", "orders.dlq", [][]byte{tt.other, order(10), order(10)})
+			q.untilWaiting(t, "orders.dlq", 3)
+			file := filepath.Join(t.TempDir(), "all.jsonl")
+			asked(t, "", "export", q.url, "orders.dlq", "--management", q.management, "-o", file)
+			site, end := startPicking(t, "replay", file)
+			defer end()
+			awaitRead(t, site, 3)
+
+			expectExitOfBodyQuestions(t, tt.ofQueue, q.url, "orders.dlq", "--management", q.management)
+			expectExitOfBodyQuestions(t, tt.ofQueue, file)
+			expectExitOfBodyQuestions(t, tt.ofExplorer, file, "--body-limit", "64KiB")
+			expectExitOfBodyQuestions(t, tt.ofExplorer, "--server", site)
+
+			download := saved(t, site+"/export.jsonl?q=%24body.status%3Dfailed")
+			if code, _, said := runCLI(t, "", "query", download, "--count"); code != tt.ofExplorer {
+				t.Errorf("the explorer's export: got exit code %d, want %d: %s", code, tt.ofExplorer, said)
+			}
+		})
+	}
+}
+
+// expectExitOfBodyQuestions asks a source of three messages for their field status, which the first may hide.
+func expectExitOfBodyQuestions(t *testing.T, want int, source ...string) {
+	t.Helper()
+	for question, want := range map[string]int{
+		"query -q $body.status=failed --count":             want,
+		"query -q $body.status=failed":                     want,
+		"query -q $body.status=failed --failures":          want,
+		"query -q $body.status=failed --top order":         want,
+		"query --top $body.status":                         want,
+		"query --sort $body.status --limit 1":              want,
+		"export -q $body.status=failed -o -":               want,
+		"export -q $body.status=failed -o - --format zip":  want,
+		"query -q $body.status=failed --limit 2":           exitOK,
+		"query -q order=1 --count":                         exitOK,
+		"query --sort $body.status --format csv":           exitOK,
+		"query -q order>1 --top $body.status --format csv": exitOK,
+	} {
+		words := strings.Fields(question)
+		if words[0] == "export" && source[0] == "--server" {
+			continue
+		}
+
+		code, _, said := runCLI(t, "", slices.Concat(words[:1], source, words[1:])...)
+		if code != want || strings.Contains(said, "incomplete (truncated): searched 2 of 3") != (want == exitIncomplete) {
+			t.Errorf("%s of %q: got exit code %d, want %d: %s", question, source, code, want, said)
+		}
 	}
 }

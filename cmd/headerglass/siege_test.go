@@ -440,7 +440,7 @@ func (s *siege) exports(ctx context.Context) {
 		case <-time.After(time.Duration(i) * 100 * time.Millisecond):
 		case <-ctx.Done():
 		}
-		path := []string{"/export.jsonl?q=big", "/export.zip?q=big", "/export.pcapng", "/export.csv?cols=big", "/cut-bodies"}[i%5]
+		path := []string{"/export.jsonl?q=big&cut=any", "/export.zip?q=big&cut=any", "/export.pcapng?cut=any", "/export.csv?cols=big", "/cut-bodies"}[i%5]
 		req, _ := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+s.site+path, nil)
 		resp, err := client.Do(req)
 		if err != nil {
@@ -516,7 +516,7 @@ func (s *siege) tables(ctx context.Context) {
 		case 1:
 			s.unread(ctx, "/m/"+seq)
 		case 2:
-			s.unread(ctx, "/export.zip?q=%24routing_key%3Dhuge")
+			s.unread(ctx, "/export.zip?q=%24routing_key%3Dhuge&cut=any")
 		case 3:
 			req, _ := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+s.site+"/api/messages/"+seq, nil)
 			if resp, err := client.Do(req); err == nil {

@@ -46,7 +46,7 @@ type Answer struct {
 	Matched, Undecided uint64
 	// Unreadable counts the matches whose value for Top or Order cannot be read.
 	Unreadable uint64
-	// Truncated and Unrecorded are those of [sources.Failures].
+	// Truncated and Unrecorded are those of [sources.Failures]. Truncated also has [sources.View.CountLimited].
 	Truncated, Unrecorded uint64
 	// Bounded says that rare values or causes are not listed, because there were too many.
 	Bounded bool
@@ -76,9 +76,12 @@ const unlimited = time.Duration(math.MaxInt64)
 
 // Add adds the messages of a view. The error may be ErrEnough.
 func (a *Answer) Add(ctx context.Context, v sources.View) error {
-	undecided := a.Undecided
+	undecided, unreadable := a.Undecided, a.Unreadable
 	err := a.addMatches(ctx, v)
 	if err != nil && !errors.Is(err, ErrEnough) {
+		return err
+	}
+	if err := a.addLimited(ctx, v, a.Undecided > undecided || a.Unreadable > unreadable); err != nil {
 		return err
 	}
 
