@@ -22,7 +22,7 @@ import (
 type accessFlags struct {
 	AuthFile       string         `placeholder:"FILE" help:"Require a login from this htpasswd file (bcrypt only: htpasswd -B). Reloaded when it changes." type:"existingfile"`
 	TokenFile      string         `placeholder:"FILE" help:"Require a token from this file (one per line), sent as a Bearer token or a Basic password. Reloaded when it changes." type:"existingfile"`
-	AllowAnonymous bool           `help:"Allow a --listen address other than loopback without a login. Anyone who can connect to that address can read every message."`
+	AllowAnonymous bool           `help:"Allow a --listen address other than loopback without a login. Anyone who can connect to that address can read every message. On loopback, let in the other accounts of this machine."`
 	TLSCert        string         `placeholder:"PEM" help:"Serve HTTPS with this certificate chain. Reloaded when it changes." type:"existingfile" name:"tls-cert"`
 	TLSKey         string         `placeholder:"PEM" help:"Private key of that certificate." type:"existingfile" name:"tls-key"`
 	AllowHost      []string       `placeholder:"HOST" help:"Host name under which browsers may open the page. Include the port if the page's URL has one, as in example.com:8080. You need not list localhost or IP addresses. Repeatable."`

@@ -582,7 +582,7 @@ func exportCommand(c ExportCommand) templ.Component {
 			}
 		}
 		if c.Unredacted {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 46, "<strong class=\"lacking\">It does not redact: its file has the values that this page hides.</strong>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 46, "<strong class=\"lacking\">It does not redact unless HEADERGLASS_REDACT is set: its file has the values that this page hides.</strong>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

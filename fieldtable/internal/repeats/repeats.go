@@ -42,6 +42,10 @@ const (
 
 // MayBeJSON reports whether a text that begins with these bytes can repeat anything.
 func MayBeJSON(beginning []byte) bool {
+	if len(beginning) > 0 && '#' <= beginning[0] && beginning[0] <= 'z' { // most headers
+		return beginning[0] == '['
+	}
+
 	rest := content(beginning)
 	return len(rest) == 0 || rest[0] == '{' || rest[0] == '[' || rest[0] == '"'
 }
