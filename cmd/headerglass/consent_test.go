@@ -434,7 +434,7 @@ func TestNodeAPlanOnThePageAsksBeforeItReadsAQueueInUse(t *testing.T) {
 	user.sees("9 messages are waiting")
 	user.picture("first-message")
 	user.open("/actions")
-	user.click("Delete…")
+	user.click("Plan a delete")
 	user.sees("counts as in use")
 	user.picture("plan-asks")
 	user.click("Read the queue anyway, and plan again")

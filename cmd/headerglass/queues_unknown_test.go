@@ -53,16 +53,8 @@ func TestNodeCompatAnAutoDeleteQueueSurvivesEveryRead(t *testing.T) {
 				args = append(args, strings.Split(flags, "|")[1:]...)
 			}
 
-			// From RabbitMQ 4.3 on, such a user may be unable to count, so that no answer is known to be complete.
-			_, out, errs := runCLI(t, "", append([]string{"query"}, args...)...)
-			if got := strings.Count(out, "\n"); got != n {
-				t.Errorf("query has printed %d messages, want %d: %s", got, n, errs)
-			}
-			a.untilWaiting(t, "temporary", n)
-			runCLI(t, "", append([]string{"export", "--out", filepath.Join(a.dir, "out.jsonl")}, args...)...)
-			a.untilWaiting(t, "temporary", n)
-
-			for _, mode := range []string{"--mode=snapshot", "--hold=1m", "--mode=peek", "--window=auto"} {
+			// The default mode comes first, since it would take the gets of the others for those of a person, and wait.
+			for _, mode := range []string{"--window=auto", "--mode=snapshot", "--mode=peek"} {
 				site, end := startPicking(t, append(args, mode)...)
 				awaitMatches(t, site, "", n)
 				if mode != "--mode=snapshot" {
@@ -73,6 +65,15 @@ func TestNodeCompatAnAutoDeleteQueueSurvivesEveryRead(t *testing.T) {
 				end()
 				a.untilWaiting(t, "temporary", n)
 			}
+
+			// From RabbitMQ 4.3 on, such a user may be unable to count, so that no answer is known to be complete.
+			_, out, errs := runCLI(t, "", append([]string{"query"}, args...)...)
+			if got := strings.Count(out, "\n"); got != n {
+				t.Errorf("query has printed %d messages, want %d: %s", got, n, errs)
+			}
+			a.untilWaiting(t, "temporary", n)
+			runCLI(t, "", append([]string{"export", "--out", filepath.Join(a.dir, "out.jsonl")}, args...)...)
+			a.untilWaiting(t, "temporary", n)
 		})
 	}
 }

@@ -72,12 +72,12 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 		return strings.Replace(url, home.Addr(), stopped.Addr()+","+killed.Addr()+","+home.Addr(), 1)
 	}
 	// It finds the API of the node that ends first. The search has a short timeout, so the others wait for it.
-	exchangeCopy.read(t, Config{URL: through(exchangeCopy.url()), Exchange: "amq.fanout", Mode: source.Copy, SeekManagement: true})
+	exchangeCopy.read(t, Config{URL: through(exchangeCopy.url()), Exchange: "amq.fanout", Mode: source.Copy, Accept: widening(), SeekManagement: true})
 	exchangeCopy.awaitCopy(t)
 
 	following.read(t, Config{URL: through(following.url()), Queue: "q", Adaptive: true, Hosts: &Hosts{}})
 	queueCopy.read(t, Config{URL: through(queueCopy.url()), Queue: "q", Mode: source.Copy})
-	exiting.read(t, Config{URL: through(exiting.url()), Exchange: "amq.fanout", Mode: source.Copy, ExitOnError: true})
+	exiting.read(t, Config{URL: through(exiting.url()), Exchange: "amq.fanout", Mode: source.Copy, Accept: widening(), ExitOnError: true})
 	balanced.read(t, Config{URL: balanced.url(), Queue: "q", Mode: source.Copy, Hosts: &Hosts{}})
 	restricted.read(t, Config{URL: through(restricted.user(t, `^amq\.gen-`, `^amq\.gen-`)), Queue: "q", Adaptive: true})
 	local.read(t, Config{URL: local.url(), Queue: "q", Mode: source.Copy})
@@ -357,7 +357,7 @@ func checkFallbacks(t *testing.T, r *clusterRow) {
 	fallsBack := func(configure, write, read string) {
 		t.Helper()
 		r.node.Do(t, http.MethodPut, "permissions/"+r.vhost+"/user-"+r.vhost, map[string]string{"configure": configure, "write": write, "read": read})
-		r.read(t, Config{URL: url, Mode: source.Copy, Exchange: "amq.fanout"})
+		r.read(t, Config{URL: url, Mode: source.Copy, Accept: widening(), Exchange: "amq.fanout"})
 		r.wantExclusive(t)
 		if left := r.temporaryQueues(); len(left) > 1 {
 			t.Errorf("got %+v, want one temporary queue", left)

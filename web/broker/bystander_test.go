@@ -99,7 +99,7 @@ func compareWithAlone(t *testing.T, c *client, way wayOfReading, wired wiring) {
 		cfg.Accept = append(cfg.Accept, source.RiskAlternate)
 	}
 	if way.requeues {
-		cfg.Accept = append(cfg.Accept, source.RiskRedeliveryCount, source.RiskUnknownLimit)
+		cfg.Accept = append(cfg.Accept, source.RiskRedeliveryCount, source.RiskUnknownLimit, source.RiskSharedQueue)
 	}
 	way.read(t, watched, cfg)
 	got := watched.end(t)
@@ -166,6 +166,9 @@ func copyWithBacklog(t *testing.T, w *world, cfg Config) {
 
 func sampleTwice(t *testing.T, w *world, cfg Config) {
 	for range 2 {
+		if cfg.Adaptive {
+			cfg = followingWithConsent(cfg)
+		}
 		r := run(t, cfg)
 		r.untilState(t, source.Consuming)
 		w.sendUntil(t, "it shows a sample", func() bool { return r.samples() && r.Status().Stored > 0 })

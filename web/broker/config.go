@@ -166,6 +166,7 @@ type Config struct {
 	ExitOnError bool
 
 	ungathered bool           // for tests in virtual time, where a sleep under a mutex stops the clock
+	lasting    bool           // for tests whose broker cannot tell that its queue is not auto-delete
 	random     func() float64 // for tests that repeat a run; see jitter
 
 	refusals *refusals.Store // set by complete

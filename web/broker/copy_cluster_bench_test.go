@@ -47,7 +47,7 @@ func BenchmarkClusterCopy(b *testing.B) {
 	succeed(b, err)
 	succeed(b, ch.QueueBind("q", "k", "amq.direct", false, nil))
 
-	exclusive := Config{URL: url, Mode: source.Copy, Exchange: "amq.direct", Bindings: []string{"k"}}
+	exclusive := Config{URL: url, Mode: source.Copy, Accept: widening(), Exchange: "amq.direct", Bindings: []string{"k"}}
 	durable := exclusive
 	durable.ManagementURL = cluster.Nodes[0].ManagementURL()
 

@@ -73,10 +73,10 @@ func TestNodeCompatCopyLeavesAtLeastOnceDeadLetters(t *testing.T) {
 	must(t, c.ExchangeBind("downstream", "audited", "dlx", false, nil))
 	c.declare(t, "work", amqp.Table{"x-queue-type": "quorum", "x-dead-letter-exchange": "dlx"})
 	checked(t, c.queueCopy("audit"), "")
-	earlier, _ := checked(t, c.copyOf("dlx", api), "warn mandatory?")
+	earlier, _ := checked(t, accepting(c.copyOf("dlx", api), source.RiskMandatory), "warn mandatory?")
 
 	c.policy(t, "policies", "^work$", "queues", map[string]any{"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"})
-	checked(t, c.copyOf("dlx", api), "refuse at-least-once, warn mandatory?")
+	checked(t, c.copyOf("dlx", api), "refuse at-least-once, refuse mandatory?")
 	checked(t, c.copyOf("dlx", api, "routed"), "warn at-least-once")
 	checked(t, c.queueCopy("dlq"), "warn at-least-once")
 	if got := unaskedCopy(t, c.queueCopy("audit")); got != "refuse at-least-once" {
@@ -89,14 +89,14 @@ func TestNodeCompatCopyKeepsAnAutoDeleteExchange(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
 	must(t, c.ExchangeDeclare("brief", "fanout", true, true, false, false, nil))
-	checked(t, c.copyOf("brief", c.node.ManagementURL()), "refuse auto-delete, warn mandatory?")
+	checked(t, c.copyOf("brief", c.node.ManagementURL()), "refuse auto-delete, refuse mandatory?")
 
 	c.declare(t, "q", nil)
 	must(t, c.QueueBind("q", "", "brief", false, nil))
 	for want, cfg := range map[string]Config{
 		"":                 c.queueCopy("q"),
 		"warn auto-delete": c.copyOf("brief", c.node.ManagementURL()),
-		"warn alternate-exchange?, warn at-least-once?, warn auto-delete, warn mandatory?": c.copyOf("brief", ""),
+		"warn alternate-exchange?, warn at-least-once?, warn auto-delete, warn mandatory?": accepting(c.copyOf("brief", ""), widening()...),
 	} {
 		r, _ := checked(t, cfg, want)
 		must(t, r.stop(t))
@@ -171,7 +171,7 @@ func TestNodeCompatCopyOfAJMSTopicExchange(t *testing.T) {
 	must(t, c.QueueBind("q", "k", "jms", false, amqp.Table{"rjms_erlang_selector": `{'>',{'ident',<<"n">>},7}.`}))
 
 	for i, cfg := range []Config{c.copyOf("jms", ""), c.copyOf("jms", c.node.ManagementURL()), c.queueCopy("q")} {
-		r := run(t, cfg)
+		r := run(t, accepting(cfg, widening()...))
 		r.untilState(t, source.Consuming)
 		c.publish(t, "jms", "k", 0, 10)
 		must(t, r.stop(t))

@@ -151,7 +151,7 @@ func TestOneOctetAtATime(t *testing.T) {
 func TestStatusTellsOthersAndDepth(t *testing.T) {
 	s := listen(t, demoserver.Config{})
 	publish(t, s, "q", 30)
-	a := run(t, Config{URL: s.URL(), Queue: "q", Window: 10})
+	a := run(t, Config{URL: s.URL(), Queue: "q", Window: 10, lasting: true})
 	a.untilState(t, source.WindowFull)
 	b := run(t, Config{URL: s.URL(), Queue: "q", Window: 10})
 	b.untilState(t, source.WindowFull)
@@ -174,7 +174,7 @@ func TestMessageBrokenOff(t *testing.T) {
 		recorded     bool
 		acknowledged int
 	}{
-		{"peek", Config{}, false, 0},
+		{"peek", Config{lasting: true}, false, 0},
 		{"drain", Config{Mode: source.Drain, AcceptLoss: true}, false, 5},
 		{"history", Config{Mode: source.Drain}, true, 5},
 	} {

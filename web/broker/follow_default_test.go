@@ -112,7 +112,7 @@ func TestNodeDefaultAsksBeforeItCopiesBesideAnAlternateExchange(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
 	w := c.newWorld(t, "q", wiring{Exchange: "direct", Queue: "classic", Alternate: true, Prefetch: 1})
-	r := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, ManagementURL: c.node.ManagementURL()})
+	r := run(t, followingWithConsent(Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL()}))
 	until(t, "it samples", r.samples)
 	if question := r.Status().Sampling.CopyQuestion; !strings.Contains(question, "alternate exchange") {
 		t.Errorf("question: %q", question)
@@ -180,10 +180,10 @@ func TestNodeCompatSamplesRepeatOnlyWhereThatIsFree(t *testing.T) {
 		c.declare(t, queue, amqp.Table{"x-queue-type": queue})
 		w := c.stalledWorker(t, queue, 1)
 		c.publish(t, "", queue, 0, 30)
-		r := run(t, Config{
-			URL: c.url(), Queue: queue, Adaptive: true, Window: 10, Hold: time.Millisecond, Pause: time.Millisecond,
+		r := run(t, followingWithConsent(Config{
+			URL: c.url(), Queue: queue, Window: 10, Hold: time.Millisecond, Pause: time.Millisecond,
 			Accept: []source.Risk{source.RiskRedeliveryCount, source.RiskUnknownLimit},
-		})
+		}))
 		s := r.untilStatus(t, "a sample", func(s source.Status) bool { return s.Sampling != nil && !s.Sampling.Last.IsZero() })
 		if s.Sampling.Repeats != repeats || !strings.Contains(strings.Join(s.Notes, " "), "marked redelivered") {
 			t.Errorf("%s: %+v with notes %q, want repeats %v", queue, s.Sampling, s.Notes, repeats)
@@ -212,7 +212,7 @@ func TestNodeShortLivedMessagesAreNotSampledAgain(t *testing.T) {
 	c.declare(t, "expiration", nil)
 	for queue, expiration := range map[string]string{"ttl": "", "expiration": "1900"} {
 		c.worker(t, queue, 1)
-		r := run(t, Config{URL: c.url(), Queue: queue, Adaptive: true})
+		r := run(t, followingWithConsent(Config{URL: c.url(), Queue: queue}))
 		s := r.untilStatus(t, "a sample", func(s source.Status) bool {
 			must(t, c.Publish("", queue, false, false, amqp.Publishing{Expiration: expiration}))
 			return s.Sampling != nil && !s.Sampling.Last.IsZero()

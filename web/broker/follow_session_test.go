@@ -122,10 +122,9 @@ func TestNodeAQueueThatHasChangedDuringAnOutageIsRefused(t *testing.T) {
 	network.interrupt(t, r, func() {
 		_, err := c.QueueDelete("q", false, false, false)
 		must(t, err)
-		_, err = c.QueueDeclare("q", true, true, false, false, nil)
-		must(t, err)
+		c.declare(t, "q", amqp.Table{"x-queue-type": "stream"})
 	})
-	if s := r.untilState(t, source.Stopped); !strings.Contains(s.Error, "auto-delete") {
-		t.Errorf("got %q, want the refusal of an auto-delete queue", s.Error)
+	if s := r.untilState(t, source.Stopped); !strings.Contains(s.Error, "is a stream") {
+		t.Errorf("got %q, want the refusal of a stream", s.Error)
 	}
 }

@@ -40,6 +40,9 @@ func (f *follower) status() source.Status {
 	}
 
 	s.Following = &source.Following{InUse: v.InUse, Worker: v.Worker, JustArrived: v.JustArrived, Unverified: v.Unverified}
+	if v.FirstMarked {
+		s.Following.InUse += ", and that one message is now marked as redelivered"
+	}
 	if s.State == source.Connecting || s.State == source.Reconnecting {
 		s.Following.Unverified = "There is no connection to the broker."
 	}

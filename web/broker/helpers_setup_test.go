@@ -3,10 +3,12 @@ package broker
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -82,3 +84,20 @@ func (c *client) another(t *testing.T) *client {
 	other.connect(t)
 	return other
 }
+
+// accepting returns cfg with further accepted risks.
+func accepting(cfg Config, risks ...source.Risk) Config {
+	cfg.Accept = slices.Concat(cfg.Accept, risks)
+	return cfg
+}
+
+// followingWithConsent returns cfg as query --follow --accept shared-queue has it, which takes samples unasked.
+func followingWithConsent(cfg Config) Config {
+	cfg.Adaptive = true
+	cfg.Archive = archive.New(archive.Config{})
+	cfg.Writer = cfg.Archive.Writer()
+	return accepting(cfg, source.RiskSharedQueue)
+}
+
+// widening accepts what a copy of an exchange risks whose bindings no other queue is known to have.
+func widening() []source.Risk { return []source.Risk{source.RiskMandatory, source.RiskAlternate} }

@@ -271,6 +271,7 @@ func TestNodeCopyHarmsNobody(t *testing.T) {
 		Exchange:      "events",
 		Bindings:      []string{"order.*", "#.eu"},
 		CopyMaxLength: 500,
+		Accept:        widening(),
 	})
 	st := r.untilState(t, source.Consuming)
 	if st.Name != "events" || st.Queue == "" {
@@ -322,7 +323,7 @@ func TestNodeCopyGaps(t *testing.T) {
 	if err := c.ExchangeDeclare("events", "topic", true, false, false, false, nil); err != nil {
 		t.Fatal(err)
 	}
-	r := run(t, Config{URL: c.url(), Mode: source.Copy, Exchange: "events"})
+	r := run(t, Config{URL: c.url(), Mode: source.Copy, Accept: widening(), Exchange: "events"})
 	r.untilState(t, source.Consuming)
 	c.publish(t, "events", "k", 0, 1)
 	r.untilStored(t, 1)

@@ -76,7 +76,7 @@ func TestNodeCompatMessagesHeldWithGetAreCounted(t *testing.T) {
 			read := func(snapshot bool, management string, ready int, want string) {
 				t.Helper()
 				c.ready(t, "q", ready)
-				r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: management, Accept: countingRisks(), Snapshot: snapshot})
+				r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: management, Accept: countingRisks(), Snapshot: snapshot, ModeConsents: true})
 				got := func() string {
 					st := r.Status()
 					return fmt.Sprint(st.Stored, st.Consumers > 0, st.HeldElsewhere, st.HeldElsewhereKnown)

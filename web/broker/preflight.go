@@ -193,6 +193,9 @@ func (s *session) gatherQueue() *Error {
 		}
 		s.facts.StoppedBefore = c.recallStop(s.attempt.waiting)
 	}
+	if c.cfg.lasting {
+		q.AutoDelete = no
+	}
 	q.Complete(s.broker())
 	c.status.facts(*q)
 	return c.wrongType(q.Type)

@@ -40,9 +40,9 @@ func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 	c.ready(t, "unrouted", 400)
 	c.ready(t, "work", 10)
 
-	_, st := checked(t, c.copyOf("by-policy", ""), "warn alternate-exchange?, warn at-least-once?, warn mandatory?")
-	if len(st.Notes) != 3 || !strings.Contains(st.Notes[0], "Could not check whether exchange") {
-		t.Errorf("notes: %q", st.Notes)
+	_, st := checked(t, c.copyOf("by-policy", ""), "refuse alternate-exchange?, warn at-least-once?, refuse mandatory?")
+	if !strings.Contains(st.Error, "Could not check whether exchange") {
+		t.Error(st.Error)
 	}
 }
 
@@ -50,9 +50,9 @@ func TestNodeCopyTakesNothingFromAHashExchange(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
 	c.exchange(t, "hash", "x-consistent-hash", nil, "worker", "1")
-	checked(t, c.copyOf("hash", c.node.ManagementURL(), "1"), "refuse exchange-type, warn mandatory?")
+	checked(t, c.copyOf("hash", c.node.ManagementURL(), "1"), "refuse exchange-type, refuse mandatory?")
 	checked(t, c.copyOf("hash", "", "1"),
-		"refuse exchange-type, warn alternate-exchange?, warn at-least-once?, warn auto-delete?, warn mandatory?")
+		"refuse exchange-type, refuse alternate-exchange?, warn at-least-once?, warn auto-delete?, refuse mandatory?")
 	for i := range 100 {
 		c.publish(t, "hash", strings.Repeat("k", i), i, 1)
 	}
@@ -77,7 +77,7 @@ func TestNodeCompatCopyIsNotDeadLetteredByACatchAllPolicy(t *testing.T) {
 	must(t, c.ExchangeDeclare("events", "topic", true, false, false, false, nil))
 	c.policy(t, "policies", "^(?!dlq)", "queues", map[string]any{"message-ttl": 0, "dead-letter-exchange": "dlx"})
 	// With a TTL of 0 and a prefetch of 1, most copies expire.
-	cfg := c.copyOf("events", "")
+	cfg := accepting(c.copyOf("events", ""), widening()...)
 	cfg.Prefetch = 1
 	r, _ := checked(t, cfg, "warn alternate-exchange?, warn at-least-once?, warn mandatory?")
 	c.publish(t, "events", "k", 0, 500)

@@ -18,7 +18,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
-func TestNodeCompatAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
+func TestNodeCompatAutoDeleteQueueKeepsItsMessages(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
 	for _, durable := range []bool{true, false} {
@@ -32,15 +32,12 @@ func TestNodeCompatAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
 				URL: c.url(), Queue: queue, Mode: source.Drain, AcceptLoss: true, ManagementURL: management,
 			}, want)
 			must(t, r.stop(t))
-			result, err := Preflight(t.Context(), Config{URL: c.url(), Queue: queue, ManagementURL: management})
-			if err != nil || !strings.HasPrefix(outline(result), "refuse auto-delete") {
-				t.Errorf("peek: %+v, %v", result, err)
-			}
+			peek := run(t, Config{URL: c.url(), Queue: queue, ManagementURL: management, Accept: []source.Risk{source.RiskAutoDelete}})
+			peek.untilRead(t, 5)
+			must(t, peek.stop(t))
 			c.ready(t, queue, 5)
 		}
 	}
-	r := run(t, Config{URL: c.url(), Queue: "durable-true", Accept: []source.Risk{source.RiskAutoDelete}})
-	r.untilRead(t, 5)
 }
 
 func TestNodeCompatFailingDeclaresCreateNothing(t *testing.T) {
@@ -69,13 +66,16 @@ func TestNodeCompatReadOnlyUserIsToldWhatCouldNotBeChecked(t *testing.T) {
 	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)
-	r, st := checked(t, Config{URL: c.user(t, "", ""), Queue: "q"}, "warn auto-delete?, proceed delay-queue?, proceed federated?")
-	if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "Could not check whether queue \"q\" is auto-delete") {
-		t.Errorf("notes: %q", st.Notes)
-	}
+	user := c.user(t, "", "")
+	r, _ := checked(t, Config{URL: user, Queue: "q"}, "proceed delay-queue?, proceed federated?")
 	r.untilRead(t, 5)
 	must(t, r.stop(t))
 	c.ready(t, "q", 5)
+
+	_, st := checked(t, Config{URL: user, Queue: "q", Mode: source.Drain, AcceptLoss: true}, "warn auto-delete?, proceed federated?")
+	if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "Could not check whether queue \"q\" is auto-delete") {
+		t.Errorf("notes: %q", st.Notes)
+	}
 }
 
 func TestNodeCompatDelayQueueGetsAWarning(t *testing.T) {

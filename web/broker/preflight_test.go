@@ -39,9 +39,11 @@ func TestDecide(t *testing.T) {
 		want     string
 	}{
 		{"classic", peek(preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit, AutoDelete: no, Delays: no, Federated: no}), nil, ""},
-		{"nothing known", peek(preflight.Queue{DeliveryLimit: preflight.UnknownLimit}), nil, "warn auto-delete?, proceed delay-queue?, proceed federated?"},
-		{"auto-delete", peek(autoDelete), nil, "refuse auto-delete"},
-		{"auto-delete, accepted", peek(autoDelete), []source.Risk{source.RiskAutoDelete}, "warn auto-delete"},
+		{"nothing known", peek(preflight.Queue{DeliveryLimit: preflight.UnknownLimit}), nil, "proceed delay-queue?, proceed federated?"},
+		{"auto-delete", peek(autoDelete), nil, ""},
+		{"auto-delete, beside a consumer", preflight.Facts{Mode: source.Peek, Queue: autoDelete, Consumers: 1}, nil, "warn auto-delete"},
+		{"auto-delete, drained", preflight.Facts{Mode: source.Drain, Queue: autoDelete}, nil, "refuse auto-delete"},
+		{"auto-delete, accepted", preflight.Facts{Mode: source.Drain, Queue: autoDelete}, []source.Risk{source.RiskAutoDelete}, "warn auto-delete"},
 		{"auto-delete, in use", preflight.Facts{Mode: source.Drain, Queue: autoDelete, Consumers: 1}, nil, "warn auto-delete"},
 		{"auto-delete, users unknown", preflight.Facts{Mode: source.Drain, Queue: autoDelete, Consumers: -1}, nil,
 			"refuse auto-delete"},
@@ -54,22 +56,26 @@ func TestDecide(t *testing.T) {
 		{"4.3 with delayed retry", peek(free), nil, "warn delayed-retry"},
 		{"federated", peek(preflight.Queue{DeliveryLimit: preflight.NoLimit, AutoDelete: no, Delays: no, Federated: yes}), nil, "warn federated"},
 		{"exchange unknown", preflight.Facts{Mode: source.Copy, Bindings: []string{"#"}}, nil,
-			"warn exchange-type?, warn alternate-exchange?, warn at-least-once?, warn auto-delete?, warn copy-dead-letters?, warn mandatory?"},
-		{"topic", copies("topic", no, "#", "a"), nil, "warn mandatory?"},
+			"warn exchange-type?, refuse alternate-exchange?, warn at-least-once?, warn auto-delete?, warn copy-dead-letters?, refuse mandatory?"},
+		{"firehose", preflight.Facts{Mode: source.Copy, Name: traceExchange, Bindings: []string{"#"}}, nil,
+			"warn exchange-type?, warn auto-delete?, warn copy-dead-letters?"},
+		{"topic", copies("topic", no, "#", "a"), nil, "refuse mandatory?"},
+		{"topic, accepted", copies("topic", no, "#", "a"), widening(), "warn mandatory?"},
+		{"topic, key in use", copies("topic", no, "a", "a"), nil, ""},
 		{"alternate", copies("topic", yes, "#", "a"), nil, "refuse alternate-exchange"},
 		{"alternate, key in use", copies("topic", yes, "a", "a"), nil, "warn alternate-exchange"},
 		{"alternate, bound fanout", copies("fanout", yes, "#", ""), nil, "warn alternate-exchange"},
 		{"alternate, unbound fanout", copies("fanout", yes, "#"), nil, "refuse alternate-exchange"},
 		{"alternate, headers", copies("headers", yes, "", ""), nil, "refuse alternate-exchange"},
 		{"wildcard on direct", copies("direct", yes, "#", "a"), nil, "warn no-match"},
-		{"hash", copies("x-consistent-hash", no, "1", "1"), nil, "refuse exchange-type, warn mandatory?"},
-		{"plugin", copies("x-new", no, "#"), nil, "warn exchange-type?, warn mandatory?"},
+		{"hash", copies("x-consistent-hash", no, "1", "1"), nil, "refuse exchange-type, refuse mandatory?"},
+		{"plugin", copies("x-new", no, "#"), nil, "warn exchange-type?, refuse mandatory?"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			got := preflight.Decide(&tc.facts, tc.accepted, Remedies{}.forRisk)
 			refused := strings.Contains(tc.want, "refuse")
 			if outline(got) != tc.want || (got.Verdict == source.Refuse) != refused || (got.Refusal != "") != refused ||
-				got.Harmless() != (tc.want == "") {
+				got.Harmless() == (refused || strings.Contains(tc.want, "warn")) {
 				t.Errorf("got %q, want %q: %+v", outline(got), tc.want, got)
 			}
 		})
@@ -141,9 +147,9 @@ func TestReadOnlyUser_ReadsWithoutPassiveDeclare(t *testing.T) {
 		cfg     Config
 		want    string
 	}{
-		{"4.2.6", Config{Window: 1}, "warn auto-delete?, proceed delay-queue?, proceed federated?"},
+		{"4.2.6", Config{Window: 1}, "proceed delay-queue?, proceed federated?"},
 		{"4.3.0", Config{Mode: source.Drain}, "warn auto-delete?, proceed federated?"},
-		{"4.3.0", Config{Mode: source.Copy, Exchange: "x"},
+		{"4.3.0", Config{Mode: source.Copy, Exchange: "x", Accept: widening()},
 			"warn exchange-type?, warn alternate-exchange?, warn at-least-once?, warn auto-delete?, warn mandatory?"},
 	} {
 		t.Run(tc.version+" "+string(tc.cfg.Mode), func(t *testing.T) {

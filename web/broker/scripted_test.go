@@ -119,6 +119,19 @@ func (c *scriptConn) cancelled(tag string) {
 	c.method(c.channel, 60, 31, append([]byte{byte(len(tag))}, tag...))
 }
 
+// get answers basic.get for a queue that has one message.
+func (c *scriptConn) get(channel uint16) {
+	if c.next > 1 {
+		c.method(channel, 60, 72, []byte{0})
+		return
+	}
+
+	const redelivered, noExchange, noKey, noneLeft = "\x00", "\x00", "\x00", "\x00\x00\x00\x00"
+	c.method(channel, 60, 71, append(binary.BigEndian.AppendUint64(nil, c.next), redelivered+noExchange+noKey+noneLeft...))
+	c.next++
+	c.send(channel, 2, wire.AppendContentHeaderPayload(nil, 0))
+}
+
 // deliver sends a message of one octet with the header table.
 func (c *scriptConn) deliver(tag string, redelivered bool, table []byte) {
 	c.begin(tag, redelivered)
@@ -227,6 +240,8 @@ func (s *script) serve(c *scriptConn) {
 			if s.declare != nil {
 				s.declare(c)
 			}
+		case 60<<16 | 70: // basic.get
+			c.get(channel)
 		case 60<<16 | 10:
 			c.prefetch = binary.BigEndian.Uint16(args[4:])
 			c.method(channel, 60, 11, nil)
@@ -280,6 +295,10 @@ func (s *script) start(t *testing.T, cfg Config) (c *Consumer, stop func()) {
 		cfg.Queue = "q"
 	}
 	cfg.AcceptLoss = true
+	cfg.lasting = !s.readOnly
+	if cfg.Exchange != "" {
+		cfg = accepting(cfg, widening()...)
+	}
 	if cfg.Mode == source.Stream {
 		s.queueType = "stream"
 	}
