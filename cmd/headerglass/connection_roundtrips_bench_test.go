@@ -48,7 +48,7 @@ func BenchmarkRoundTrips(b *testing.B) {
 		prepare             func(testing.TB, string) []string
 	}{
 		{"redrive-12", "redrive --all", "240 messages", twelve},
-		{"query-12", "query --count", "240", twelve},
+		{"query-12", "query --count " + byReading, "240", twelve},
 		{"move-one", "move --q $message_id=id-5000", "1 message moved", backlog},
 		{"distinct-keys", "redrive --all", "500 messages", distinctKeys},
 		{"keys-without-api", "redrive --all --management off", "500 messages", distinctKeys},

@@ -61,7 +61,7 @@ func bodyRange(from, to int) string {
 // countDLQ runs a query, and checks its exit code and its output.
 func (a *actingOn) countDLQ(env environment, want int, says string, risks ...string) {
 	a.t.Helper()
-	args := []string{"query", "--count", "--amqp", a.url, "--management", a.management, "--queue", "dlq"}
+	args := []string{"query", "--count", byReading, "--amqp", a.url, "--management", a.management, "--queue", "dlq"}
 	for _, risk := range risks {
 		args = append(args, "--accept", risk)
 	}

@@ -8,6 +8,9 @@ import (
 	"testing"
 )
 
+// byReading is a filter that every message matches. Without one, --count would not read a queue.
+const byReading = "--q=$size>=0"
+
 // testEnv is the environment of a command that runs inside the test process. GOMEMLIMIT stops an
 // explorer from setting a memory limit, which would apply to every test in the process.
 func testEnv(variables ...string) environment {

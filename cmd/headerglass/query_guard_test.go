@@ -27,7 +27,7 @@ func TestNodeQueryWaitsForAPausedQuorumQueue(t *testing.T) {
 				_ -> sys:get_state(Name), erlang:suspend_process(whereis(Name)), timer:sleep(6000)
 			end
 		end).`, address.Path[1:]))
-	code, out, errs := runCLI(t, "", "query", "--count", "--amqp", p.url, "--queue", "paused",
+	code, out, errs := runCLI(t, "", "query", "--count", byReading, "--amqp", p.url, "--queue", "paused",
 		"--management", p.management, "--accept-redelivery-count")
 	if code != exitOK || out != "3000\n" {
 		t.Errorf("exit code %d, want 0 and 3000: %s%s", code, out, errs)
@@ -40,7 +40,7 @@ func TestNodeCompatAnswersAboutDelayedRetryAreIncomplete(t *testing.T) {
 	p := startPublishing(t)
 	if !sharedNode.Node(t).AtLeast(4, 3) { // these ignore the arguments
 		p.fill(t, "all", false, amqp.Table{"x-queue-type": "quorum", "x-delayed-retry-type": "all", "x-delayed-retry-min": int32(600_000)}, 8)
-		if out := asked(t, "", "query", "--count", "--amqp", p.url, "--queue", "all", "--management", p.management,
+		if out := asked(t, "", "query", "--count", byReading, "--amqp", p.url, "--queue", "all", "--management", p.management,
 			"--accept-redelivery-count"); out != "8\n" {
 			t.Errorf("got %q, want 8", out)
 		}
@@ -53,7 +53,8 @@ func TestNodeCompatAnswersAboutDelayedRetryAreIncomplete(t *testing.T) {
 		}, 8)
 		for i, management := range []string{"off", p.management} {
 			want := []string{"8\n", second}[i]
-			code, out, errs := runCLI(t, "", "query", "--count", "--amqp", p.url, "--queue", retry, "--management", management)
+			code, out, errs := runCLI(t, "", "query", "--count", byReading, "--amqp", p.url, "--queue", retry, "--management", management,
+				"--accept", "delayed-retry")
 			if code != exitIncomplete || out != want || !strings.Contains(errs, "uses delayed retry") || !strings.Contains(errs, "incomplete (delayed)") {
 				t.Errorf("%s, management %s: exit code %d, want 3 and %s: %s%s", retry, management, code, want, out, errs)
 			}
@@ -68,7 +69,7 @@ func TestNodeCompatAnswersAboutDelayedRetryAreIncomplete(t *testing.T) {
 	defer end()
 	awaitRead(t, site, 8)
 	awaitShortfall(t, site, "delayed")
-	if code, out, errs := runCLI(t, "", "query", "--count", "--server", site); code != exitIncomplete || !strings.Contains(errs, "(delayed)") {
+	if code, out, errs := runCLI(t, "", "query", "--count", byReading, "--server", site); code != exitIncomplete || !strings.Contains(errs, "(delayed)") {
 		t.Errorf("--server: exit code %d, want 3: %s%s", code, out, errs)
 	}
 	if page := get(t, site+"/", 200); !strings.Contains(string(page), "delayed retry were not searched") {

@@ -45,15 +45,16 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 				t.Helper()
 				p.untilWaiting(t, "held", ready)
 				code, out, errs := runCLI(t, "", slices.Concat(command,
-					[]string{"--amqp", p.url, "--queue", "held", "--management", management, "--accept-redelivery-count", "--accept", "unknown-limit"})...)
+					[]string{"--amqp", p.url, "--queue", "held", "--management", management, "--accept-redelivery-count", "--accept", "unknown-limit,shared-queue"})...)
 				if code != want.code || !strings.Contains(out+errs, want.said) || strings.Contains(errs, readyOnly) != (want.said == readyOnly) {
 					t.Errorf("%s, management %s: exit code %d, want %d and %q: %s%s", command[0], management, code, want.code, want.said, out, errs)
 				}
 			}
-			count := []string{"query", "--count"}
+			count := []string{"query", "--count", byReading}
 			export := func() []string { return []string{"export", "--out", filepath.Join(t.TempDir(), "backup.jsonl")} }
 			plan := []string{"delete", "--all", "--dry-run", "--journal", t.TempDir()}
 			expect(count, p.management, 60, want.managed)
+			expect([]string{"query", "--count"}, p.management, 60, want.managed)
 			expect(export(), p.management, 60, want.managed)
 			expect(plan, p.management, 60, want.action)
 			expect(count, "off", 60, want.unmanaged)
@@ -67,7 +68,7 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 			for management, want := range map[string]outcome{p.management: want.managed, "off": want.unmanaged} {
 				p.untilWaiting(t, "held", 60)
 				site, end := startPicking(t, "serve", "--amqp", p.url, "--queue", "held", "--management", management,
-					"--accept-redelivery-count", "--accept", "unknown-limit")
+					"--accept-redelivery-count", "--accept", "unknown-limit,shared-queue")
 				// Beside consumers an explorer takes a sample, which ends on time however many messages it has.
 				sampled := kind == "quorum"
 				isRead := func(s checkedSource) bool { return s.Stored == 60 || (sampled && s.Stored > 0 && s.Stored < 60) }

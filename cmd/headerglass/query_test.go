@@ -105,7 +105,7 @@ func TestNodeQuery(t *testing.T) {
 		expectAnswers(t, env, func() {}, "--server", site)
 	})
 	t.Run("a window makes the answer incomplete", func(t *testing.T) {
-		code, out, errs := runCLIWith(t, env, "", with("query", "--count", "--window", "500")...)
+		code, out, errs := runCLIWith(t, env, "", with("query", "--count", byReading, "--window", "500")...)
 		if code != exitIncomplete || out != "500\n" || !strings.Contains(errs, "searched 500 of 12000") {
 			t.Errorf("exit code %d: %s%s", code, out, errs)
 		}
@@ -166,7 +166,7 @@ func TestNodeCompatQueryNeedsTheSameConsentAsAPeek(t *testing.T) {
 	p := startPublishing(t)
 	env := environment{"HEADERGLASS_MODE=drain", "HEADERGLASS_ACCEPT_LOSS=true"} // for serve; query must not drain
 	p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}, 30)
-	args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count"}
+	args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count", byReading}
 	code, out, errs := runCLIWith(t, env, "", args...)
 	refused := code == exitFailed && out == "" && strings.Count(errs, "--accept redelivery-count") == 1
 	answered := code == exitOK && out == "30\n"

@@ -29,7 +29,7 @@ func TestNodeQueriesAtOnceNameTheOtherConsumer(t *testing.T) {
 			var both sync.WaitGroup
 			for range 2 {
 				both.Go(func() {
-					code, out, errs := runCLI(t, "", "query", "--count", "--amqp", a.url, "--queue", queue, "--management", management,
+					code, out, errs := runCLI(t, "", "query", "--count", byReading, "--amqp", a.url, "--queue", queue, "--management", management,
 						"--accept", "redelivery-count", "--accept", "unknown-limit", "--accept", "low-limit")
 
 					whole := code == exitOK && out == fmt.Sprintln(c.depth)

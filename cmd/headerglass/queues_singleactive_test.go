@@ -21,8 +21,8 @@ func TestNodeBacklogBehindASingleActiveConsumer(t *testing.T) {
 			noError(t, err)
 			<-worker
 
-			code, _, said := runCLI(t, "", "query", q.url, "--queue", "orders", "--count", "--management", q.management,
-				"--accept", "redelivery-count")
+			code, _, said := runCLI(t, "", "query", q.url, "--queue", "orders", "--count", byReading, "--management", q.management,
+				"--accept", "redelivery-count,shared-queue")
 			outcome := said[strings.LastIndex(said, "headerglass:")+1:]
 			if code != exitIncomplete || !strings.Contains(outcome, reason) || strings.Contains(said, "window") {
 				t.Errorf("query: got %d and %q, want an incomplete result that names the reason", code, said)

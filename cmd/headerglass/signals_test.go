@@ -30,7 +30,7 @@ func peeking(t *testing.T, n int, start func(args ...string) *child) (*demoserve
 		}
 	}
 	c := start("serve", "--amqp", broker.URL(), "--queue", "q", "--listen", "127.0.0.1:0", "--log-level", "debug")
-	queueBecomes(t, broker, demoserver.QueueInfo{Unsettled: n, Consumers: 1})
+	queueBecomes(t, broker, demoserver.QueueInfo{Unsettled: n}) // by basic.get, since the queue may be auto-delete
 	return broker, c
 }
 
