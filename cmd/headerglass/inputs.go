@@ -76,12 +76,12 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 	list := sup.Sources()
 
 	// A history's files cannot be read through a redaction that they were not stored with.
-	if redaction := cfg.Redact; errors.Is(err, history.ErrUnredacted) && !slices.Contains(paths, "-") {
+	if errors.Is(err, history.ErrUnredacted) && !slices.Contains(paths, "-") {
 		sup.Close()
 		cfg.Redact = nil
 		sup = supervisor.New(cfg)
 		if err = load(ctx, sup, paths, pipe, log); err == nil {
-			list, err = f.redactedCopies(ctx, sup.Sources(), redaction)
+			list, err = f.redactedCopies(ctx, sup.Sources(), planRedaction(std))
 		}
 	}
 

@@ -7,7 +7,7 @@ import (
 
 func TestMaskSecrets(t *testing.T) {
 	t.Parallel()
-	for line, want := range map[string]string{
+	for line, want := range map[string]string{ // #nosec G101 -- examples
 		"amqp://ann:p@ss@host/v orders":                    "amqp://ann:****@host/v orders",
 		"--amqp=amqps://ann:pass@host --amqp ann:pass@h":   "--amqp=amqps://ann:****@host --amqp ann:****@h",
 		"--management http://h:15672/#/login/ann/pass":     "--management http://h:15672/#/login/********",
