@@ -113,7 +113,8 @@ func (s *Supervisor) openArchive(m *member) {
 	if cfg.WholeBodyLimit > 0 {
 		m.Bodies = m.Archive
 	}
-	m.closers = append(m.closers, m.Archive.Leave)
+	// This is released last, because a history writes to its archive until it is closed.
+	m.closers = slices.Insert(m.closers, 0, m.Archive.Leave)
 }
 
 func (s *Supervisor) openBroker(m *member) error {
