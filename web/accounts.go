@@ -46,7 +46,7 @@ func (s *Server) refuseOtherAccounts(next http.Handler) http.Handler {
 
 	return s.handle(func(w http.ResponseWriter, r *http.Request) error {
 		if s.fromOtherAccount(r) {
-			if found, _ := s.route(r); !slices.Contains([]string{"/healthz", "/readyz", "/metrics"}, found.path) {
+			if found, _ := s.route(r); !found.monitored {
 				return errAccount
 			}
 		}

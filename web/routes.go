@@ -31,6 +31,8 @@ type route struct {
 	media, schema string
 	// scoped: below /s/{source} it answers for that source.
 	scoped bool
+	// monitored: other local accounts may ask for it too.
+	monitored bool
 	// role is needed for GET and HEAD, and postRole for POST; without one, nobody is let in. With access.Anyone,
 	// nothing that a publisher or an operator wrote may be in the answer.
 	role, postRole access.Role
@@ -198,13 +200,13 @@ func (s *Server) routes() []route {
 		{path: address.PathSession, role: anyone, get: s.gate.ServeSession},
 		{path: address.PathChangeAccount, role: anyone, get: s.gate.ServeChangeAccount},
 		{path: address.PathLogout, role: anyone, postRole: anyone, get: s.gate.ServeLogout, post: s.gate.ServeLogout, work: 64 << 10},
-		{path: "/healthz", role: anyone,
+		{path: "/healthz", role: anyone, monitored: true,
 			answers: "200 while the process serves requests",
 			media:   text, get: s.api.Health},
-		{path: "/readyz", role: anyone,
+		{path: "/readyz", role: anyone, monitored: true,
 			answers: "200 if every source is ready, otherwise 503",
 			media:   text, get: s.api.Ready},
-		{path: "/metrics", role: viewer,
+		{path: "/metrics", role: viewer, monitored: true,
 			answers: "Prometheus metrics",
 			media:   text, get: metrics},
 	}

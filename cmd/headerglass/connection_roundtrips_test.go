@@ -28,7 +28,7 @@ func TestNodeCompatQueuesShareConnections(t *testing.T) {
 		{"query", all + " --count", "40", exitOK, 1},
 		{"query", all + " --count " + byReading, "40", exitOK, 1},
 		{"query", "--queue a --queue missing --queue b --count " + byReading, "20", exitIncomplete, 1},
-		{"query", "--queue a --queue locked --queue b --count " + byReading, "exclusive", exitIncomplete, 2},
+		{"query", "--queue a --queue locked --queue b --accept shared-queue --count " + byReading, "exclusive", exitIncomplete, 2},
 		{"redrive", all + " --q i=4 --to target --yes --journal " + a.journal, "4 messages", exitOK, 3},
 	} {
 		broker, connections := new(distantLink).proxy(t, a.url)

@@ -47,7 +47,7 @@ func TestNodeEveryFrontEndGivesTheSameCoverage(t *testing.T) {
 	}{
 		"all is read":          {status: "Live"},
 		"all is held":          {flags: []string{"--hold", "15m"}, status: "Live · holding 100"},
-		"a stuck worker":       {before: holdSixty, why: "held", status: "Partial"},
+		"a stuck worker":       {flags: []string{"--accept", "shared-queue"}, before: holdSixty, why: "held", status: "Partial"},
 		"a small window, held": {flags: []string{"--window", "10", "--hold", "15m"}, why: "window", status: "Partial · holding 10"},
 		"a small window":       {flags: []string{"--window", "10"}, why: "window", status: "Partial"},
 		"another consumer":     {flags: []string{"--mode", "peek"}, before: holdSixty, why: "window", status: "Partial · holding 40"},

@@ -80,7 +80,8 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 		sup.Close()
 		cfg.Redact = nil
 		sup = supervisor.New(cfg)
-		if err = load(ctx, sup, paths, pipe, log); err == nil {
+		err = load(ctx, sup, paths, pipe, log)
+		if err == nil {
 			list, err = f.redactedCopies(ctx, sup.Sources(), planRedaction(std))
 		}
 	}

@@ -104,6 +104,8 @@ func newStage(t *testing.T) stage {
 	}
 	s.fill(t, "orders", false, nil, 0)
 	noError(t, s.ch.QueueBind("orders", "order.#", "orders", false, nil))
+	s.fill(t, "audit.log", false, nil, 0)
+	noError(t, s.ch.QueueBind("audit.log", "#", "audit", false, nil))
 	block := func(page, language string) string {
 		_, text, _ := strings.Cut(read(t, filepath.Join(manualDir, page)), "```"+language+"\n")
 		text, _, _ = strings.Cut(text, "```")
@@ -121,7 +123,7 @@ func newStage(t *testing.T) stage {
 		"users":                "alice:" + string(hash) + "\n",
 		"headers.bin":          string(table),
 		"acme.jsonl":           exportedLine("a"), "monday.jsonl": exportedLine("b"), "tuesday.jsonl": exportedLine("c"),
-		"mended.jsonl": exportedLine("d"),
+		"mended.jsonl": exportedLine("d"), "saved.jsonl": exportedLine("e"),
 	}
 	files["var/spool/hg/messages.bolt"] = contentsOf(t, filepath.Join(storedBy(t, "e44430a"), "spool"))["messages.bolt"]
 	t.Chdir(s.dir)

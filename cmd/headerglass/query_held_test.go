@@ -69,16 +69,11 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 				p.untilWaiting(t, "held", 60)
 				site, end := startPicking(t, "serve", "--amqp", p.url, "--queue", "held", "--management", management,
 					"--accept-redelivery-count", "--accept", "unknown-limit,shared-queue")
-				// Beside consumers an explorer takes a sample, which ends on time however many messages it has.
-				sampled := kind == "quorum"
-				isRead := func(s checkedSource) bool { return s.Stored == 60 || (sampled && s.Stored > 0 && s.Stored < 60) }
+				isRead := func(s checkedSource) bool { return s.Stored == 60 }
 				for _, form := range []string{"--count", "--format=flat"} {
 					what := fmt.Sprintf("query --server %s, management %s, answers %+v", form, management, want)
 					eventually.Value(t, hangTimeout, what, func() outcome {
-						read := sourcesWhen(t, site, "it is read", isRead)
-						if sampled {
-							want.said = fmt.Sprintf("incomplete (sample): searched %d of", read.Stored)
-						}
+						sourcesWhen(t, site, "it is read", isRead)
 						code, _, errs := runCLI(t, "", "query", "--server", site, form)
 						return outcome{code, errs}
 					}, func(got outcome) bool { return got.code == want.code && strings.Contains(got.said, want.said) })

@@ -151,7 +151,7 @@ func TestNodeABacklogHasNoNewCause(t *testing.T) {
 	t.Run("beside a consumer", func(t *testing.T) {
 		a := start(t)
 		holdSixty(a)
-		w, end := a.follow("--amqp", a.url, "--queue", "q", "--management", a.management)
+		w, end := a.follow("--amqp", a.url, "--queue", "q", "--management", a.management, "--accept", "shared-queue")
 		defer end()
 		awaitRead(t, w.site, 40)
 		a.untilWaiting(t, "q", 40)

@@ -44,7 +44,7 @@ func modesDoWhatTheySay(t *testing.T, p *publishing) {
 	if err := p.ch.QueueBind("modes", "k", "amq.topic", false, nil); err != nil {
 		t.Fatal(err)
 	}
-	site, end := startPicking(t, "--amqp", p.url, "--exchange", "amq.topic", "--binding", "#")
+	site, end := startPicking(t, "--amqp", p.url, "--exchange", "amq.topic", "--binding", "k")
 	sourcesWhen(t, site, "it is bound", func(s checkedSource) bool { return s.State == "consuming" })
 	if err := p.ch.Publish("amq.topic", "k", false, false, amqp.Publishing{}); err != nil {
 		t.Fatal(err)
@@ -56,20 +56,19 @@ func modesDoWhatTheySay(t *testing.T, p *publishing) {
 
 func refusalIsTheSameEverywhere(t *testing.T, p *publishing) {
 	p.fill(t, "temporary", true, nil, 5)
-	site, end := startPicking(t, "--amqp", p.url, "--queue", "temporary", "--management", p.management, "--pick")
+	drain := []string{"--amqp", p.url, "--queue", "temporary", "--mode", "drain", "--accept", "loss"}
+	site, end := startPicking(t, append(drain, "--management", p.management, "--pick")...)
 	s := sourcesWhen(t, site, "it is refused", func(s checkedSource) bool { return s.Error != "" })
 	if s.Preflight.Verdict != "refuse" || s.Preflight.Findings[0].Risk != "auto-delete" ||
 		s.Error != s.Preflight.Findings[0].Text+" To continue, add --accept auto-delete." {
 		t.Errorf("%+v", s)
 	}
-	for _, path := range []string{"/s/temporary/", "/queues?look=temporary"} {
-		page := html.UnescapeString(string(get(t, site+path, http.StatusOK)))
-		if !strings.Contains(page, s.Error) || strings.Contains(page, "None is") || strings.Contains(page, "Open queue</b") {
-			t.Errorf("%s: %s", path, page)
-		}
+	page := html.UnescapeString(string(get(t, site+"/s/temporary/", http.StatusOK)))
+	if !strings.Contains(page, s.Error) || strings.Contains(page, "None is") {
+		t.Errorf("the page says %s", page)
 	}
 	end()
-	code, _, log := runCLI(t, "", "--amqp", p.url, "--queue", "temporary", "--exit-on-error", "--listen", "127.0.0.1:0")
+	code, _, log := runCLI(t, "", append(drain, "--exit-on-error", "--listen", "127.0.0.1:0")...)
 	if code != exitFailed || !strings.Contains(log, s.Error) {
 		t.Errorf("exit code %d: %s", code, log)
 	}

@@ -121,12 +121,16 @@ func TestNodeARefusedQueueLeavesTheOthers(t *testing.T) {
 	a := startActing(t, sharedNode.Node(t))
 	a.service("a", "a.dlq", nil, 2, 0)
 	a.service("z", "z.dlq", nil, 3, 0)
-	a.fill(t, "fragile.dlq", true, nil, 4) // auto-delete
-	out, errs := a.ask(exitIncomplete, "query", "--dead-letters", "--count")
+	a.fill(t, "fragile.dlq", false, nil, 4)
+	user := "user-" + a.vhost
+	a.node.Do(t, http.MethodPut, "users/"+user, map[string]any{"password": "made-up", "tags": "monitoring"})
+	a.node.Do(t, http.MethodPut, "permissions/"+a.vhost+"/"+user, map[string]any{"configure": ".*", "write": ".*", "read": "^(?!fragile)"})
+	login := []string{"--dead-letters", "--amqp-user", user, "--amqp-password", "made-up"}
+	out, errs := a.ask(exitIncomplete, append([]string{"query", "--count"}, login...)...)
 	if out != "5\n" || strings.Count(errs, `queue "fragile.dlq" was not read`) != 1 || !strings.Contains(errs, "searched 5 of") {
 		t.Errorf("got %s%s", out, errs)
 	}
-	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--dead-letters")
+	site, end := startPicking(t, append(login, "--amqp", a.url, "--management", a.management)...)
 	defer end()
 	var page string
 	eventual(t, "two of three are read", func() bool {

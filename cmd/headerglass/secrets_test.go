@@ -172,6 +172,7 @@ func TestSecrets(t *testing.T) {
 	}
 	defer quoting.Close()
 	quoting.Declare("q")
+	noError(t, quoting.Publish(t.Context(), "q", demoserver.Message{})) // an empty queue that may be auto-delete is only counted
 
 	for _, broker := range []struct{ name, scheme, addr string }{
 		{"refuses", "amqp", refusing.Addr().String()},

@@ -376,7 +376,6 @@ func brokerRemedies() broker.Remedies {
 		NoStream:   "read it with --queue and without --offset",
 		Offset:     "restart with a higher --offset",
 		Binding:    "exclude it with other --binding keys",
-		Count:      "give it the configure permission, or add a filter to count by reading",
 		ScanMemory: "restart with a larger --memory, or with --history DIR and enough --history-size",
 		HistoryFull: "drained messages have no age limit unless one was given, so restart with --history-age, " +
 			"a larger --history-size, another --history directory, or --history-drop-oldest",

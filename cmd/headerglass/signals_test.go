@@ -91,7 +91,7 @@ func TestClosedStandardError(t *testing.T) {
 	_ = w.Close()
 	_ = r.Close()
 	broker.Drop() // which is logged
-	queueBecomes(t, broker, demoserver.QueueInfo{Unsettled: 20, Consumers: 1})
+	queueBecomes(t, broker, demoserver.QueueInfo{Unsettled: 20})
 	for range 3 {
 		if resp := c.fetch(t, "/nowhere", "*/*", ""); !strings.Contains(resp, "such page") {
 			t.Errorf("it answers %q", resp)

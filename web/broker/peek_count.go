@@ -43,7 +43,8 @@ func (s *session) countOnly(ctx context.Context) *Error {
 		q.Messages = s.unacked.listedReady
 	}
 	if !counted {
-		return &Error{Kind: KindAccess, Msg: remedied(fmt.Sprintf("this user may not count %s with a passive declare", c.target()), c.cfg.Remedies.Count)}
+		return &Error{Kind: KindAccess, Msg: fmt.Sprintf(
+			"this user may not count %s with a passive declare; give it the configure permission, or add a filter to count by reading", c.target())}
 	}
 	if s.unacked.known { // so consumers add no doubt
 		q.Consumers = 0

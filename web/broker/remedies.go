@@ -20,7 +20,6 @@ type Remedies struct {
 	Offset   string // the broker cannot deliver a message of a stream
 	Binding  string // nor one that was copied
 
-	Count       string // the user may read a queue, but not count it
 	ScanMemory  string // a scan would evict its own messages
 	HistoryFull string
 	HistorySize string // a message is larger than a quarter of the history; a sentence

@@ -270,6 +270,10 @@ func (c *conn) get(ch *channel, a *wire.Arguments) {
 	a.Uint16()
 	name, noAck := string(a.ShortStr()), a.Uint8()&1 != 0
 	q := c.s.queues[name]
+	if refusal := c.s.faults.Consume; refusal.Code != 0 {
+		c.failChannel(ch, refusal, basicGet)
+		return
+	}
 	if q == nil {
 		c.failChannel(ch, notFound("queue", name, c.s.cfg.VHost), basicGet)
 		return

@@ -11,7 +11,7 @@ type Faults struct {
 	RefuseLogin bool
 	// DropAfter resets each connection once so many bytes were sent on it; 0 does not.
 	DropAfter int64
-	// Consume, when its Code is not 0, is what basic.consume gets instead of consume-ok.
+	// Consume, when its Code is not 0, is what basic.consume and basic.get get instead of their answer.
 	Consume Reply
 	// NoConsumeOk leaves basic.consume without an answer, and delivers nothing to the consumer.
 	NoConsumeOk bool

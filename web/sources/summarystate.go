@@ -74,7 +74,8 @@ func questionOf(all []Named) (findings []source.Finding) {
 			continue
 		}
 		others := slices.DeleteFunc(one.Preflight.Refused(), func(f source.Finding) bool { return f.Risk == source.RiskRedeliveryCount })
-		if findings = append(findings, others...); len(others) > 0 {
+		findings = append(findings, others...)
+		if len(others) > 0 {
 			continue
 		}
 		name := one.Name
