@@ -420,6 +420,7 @@ func TestNodeCompatDelayedRetryNeedsConsent(t *testing.T) {
 
 	a.ask(exitIncomplete, "query", "--queue", "work", "--accept", "delayed-retry")
 	a.untilWaiting(t, "work", 0)
+	wantSaid(t, a.expectCount("0", exitIncomplete, "work"), "(delayed)")
 }
 
 func TestNodeAPlanOnThePageAsksBeforeItReadsAQueueInUse(t *testing.T) {

@@ -70,9 +70,10 @@ func (m *Machine) readsAtOpening() bool {
 	return m.want == wantBacklog && (m.options.SharedAccepted || (m.commandOnDeadLetters() && !m.inUse()))
 }
 
-// checksFirst reports whether the read that has just been commanded must stop at a FirstMessage that shows use.
+// checksFirst reports whether the read that has just been commanded must stop at a FirstMessage that shows use. A
+// click on Refresh, or one that accepts a delivery count, says nothing about a worker that the page has not named.
 func (m *Machine) checksFirst() bool {
-	consented := m.served == wantRequested || m.options.SharedAccepted || m.options.Style == Peek
+	consented := (m.served == wantRequested && m.consented) || m.options.SharedAccepted || m.options.Style == Peek
 	return !consented && !m.use.vouched && !m.commandOnDeadLetters()
 }
 

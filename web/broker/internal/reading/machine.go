@@ -42,6 +42,7 @@ type Machine struct {
 	doing     Verb // Wait, Read, Sample or Hold
 	want      want
 	served    want // by the current pass
+	consented bool // the latest request came while the page said that the queue is in use
 	wasBrief  bool // the latest pass
 	suspended bool
 	lost      bool // since the latest count
@@ -195,6 +196,7 @@ func (r Request) apply(m *Machine, now time.Time) Command {
 	case source.ReadBacklog:
 		m.released = false
 		m.want = wantRequested
+		m.consented = m.inUse()
 		m.use.dismiss(now)
 		if m.doing == Sample {
 			return m.interrupt()
@@ -206,6 +208,7 @@ func (r Request) apply(m *Machine, now time.Time) Command {
 		}
 		if !m.inUse() && m.facts.Spends { // the page has named that cost
 			m.want = wantRequested
+			m.consented = false
 		}
 		m.use.openedAt = time.Time{}
 	case source.Release:
