@@ -45,7 +45,7 @@ type accessToBroker struct {
 	connectionFlags       `group:"Broker:"`
 	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE, auto or off. The queue list, queue patterns, --mode copy and some safety checks need the API. See headerglass help sources."`
 	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
-	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check or a redrive's plan names, such as auto-delete or inherited-origin. Repeatable. See headerglass help reading-queues."`
+	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check or an action's plan names, such as auto-delete or inherited-origin. Repeatable. See headerglass help reading-queues."`
 
 	urlForm bool
 }

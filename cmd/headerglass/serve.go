@@ -54,7 +54,7 @@ type modeFlags struct {
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of unacked messages: 1 to 65535 (default: ${default}). Applies to streams, temporary queues and --mode drain."`
 	AcceptLoss            bool          `help:"Allow --mode drain without --history. The removed messages then exist only in memory."`
 	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
-	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check or a redrive's plan names, such as auto-delete or inherited-origin. Repeatable. See headerglass help reading-queues."`
+	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check or an action's plan names, such as auto-delete or inherited-origin. Repeatable. See headerglass help reading-queues."`
 }
 
 type serveCmd struct {
