@@ -48,6 +48,7 @@ func timings() []figure {
 		{"BenchmarkBacklogScan", "s/first-rows", atMost, 1, "seconds until its first rows", nil},
 		{"BenchmarkQueryCount", "query-x", atLeast, 4, "query --count, speed over Get messages and jq", units("s/query", "s/get-jq")},
 		{"BenchmarkQueryCount", "peak-MiB", atMost, 64, "its peak RSS for 100,000 messages", nil},
+		{"BenchmarkQueryCount", "bare-over-read", atMost, 0.1, "a bare count of them, time over a read", units("s/bare-count")},
 		{"BenchmarkBodyField", "field-x", atLeast, 10, "count by a body field, speed over jq", units("s/field", "s/jq")},
 		{"BenchmarkReadAll", "read/discard", atMost, 1.3, "30 dead-letter queues, time over a consumer's", units("s/read", "s/discard")},
 		{"BenchmarkOverview", "overview/list", atMost, 1.5, "overview of 5,000 queues and 50,000 bindings, time over the API's lists", units("s/overview", "s/list")},

@@ -87,7 +87,7 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 // noteReadyOnly qualifies a result that is complete as far as AMQP can tell.
 func noteReadyOnly(stderr io.Writer, readyOnly bool) {
 	if readyOnly {
-		_, _ = fmt.Fprintln(stderr, "headerglass: only ready messages were read: "+
+		_, _ = fmt.Fprintln(stderr, "headerglass: only ready messages are included: "+
 			"those that another client holds after basic.get can be counted only with RabbitMQ's management API (--management)")
 	}
 }

@@ -78,7 +78,8 @@ func BenchmarkQueryCount(b *testing.B) {
 		return timed(b, cmd, fmt.Sprint(n/4))
 	}
 	q.fill(b, "deep", 100_000, 1024)
-	_, peak := count("deep", 100_000)
+	read, peak := count("deep", 100_000)
+	bare, _ := timed(b, exec.CommandContext(b.Context(), program, "query", "--amqp", q.url, "--queue", "deep", "--count"), "100000") // #nosec G204 -- built above
 	_, err := q.ch.QueueDelete("deep", false, false, false)
 	noError(b, err)
 	var ours, peer time.Duration
@@ -93,6 +94,8 @@ func BenchmarkQueryCount(b *testing.B) {
 	b.ReportMetric(peer.Seconds()/float64(b.N), "s/get-jq")
 	b.ReportMetric(peer.Seconds()/ours.Seconds(), "query-x")
 	b.ReportMetric(peak, "peak-MiB")
+	b.ReportMetric(bare.Seconds(), "s/bare-count")
+	b.ReportMetric(bare.Seconds()/read.Seconds(), "bare-over-read")
 }
 
 // BenchmarkBodyField counts by a field in the middle of a million bodies. Each round names another field,

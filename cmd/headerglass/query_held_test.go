@@ -19,7 +19,7 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 		code int
 		said string
 	}
-	const readyOnly = "only ready messages were read"
+	const readyOnly = "only ready messages are included"
 	for kind, want := range map[string]struct{ managed, unmanaged, action outcome }{
 		"classic": {
 			outcome{exitIncomplete, "incomplete (held): searched 60 of 100 messages"},

@@ -47,6 +47,8 @@ func autoDeleteRisk(f *Facts) source.Finding {
 	switch {
 	case f.ByGet():
 		return source.Finding{}
+	case f.Queue.AutoDelete == routing.Unknown && f.Mode == source.Peek && !f.Browses: // beside other consumers
+		return source.Finding{}
 	case f.Queue.AutoDelete == routing.Unknown:
 		return unchecked(source.Warn, "whether queue %q is auto-delete. If it is, and has no other consumer, "+
 			"the broker deletes it with its messages when reading stops.", f.Name)
