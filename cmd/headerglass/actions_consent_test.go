@@ -51,7 +51,10 @@ func TestNodeRedriveSkipsRedrivenTwins(t *testing.T) {
 
 	a.act(exitOK, "redrive", "--queue|pay.dlq|--all")
 	for range 2 {
-		a.act(exitOK, "redrive", "--queue|all.dlq|--all", `was sent from queue "pay.dlq"`, "--accept duplicates")
+		said := a.act(exitOK, "redrive", "--queue|all.dlq|--all", "--accept duplicates")
+		if strings.Count(said, `2 messages skipped: a twin was sent from queue "pay.dlq"`) != 1 {
+			t.Errorf("got %s, want the twins named once", said)
+		}
 		a.expectOnly(map[string]int{"pay": 2, "ship": 3, "all.dlq": 2})
 	}
 

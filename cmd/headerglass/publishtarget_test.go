@@ -310,21 +310,61 @@ func TestNodePublishToDoublesOnlyWithConsent(t *testing.T) {
 
 func TestNodePublishToCountsWhatAConsumerHolds(t *testing.T) {
 	t.Parallel()
-	a := startActing(t, sharedNode.Node(t))
-	a.filled("held", nil, 3)
-	file := filepath.Join(a.dir, "backup.jsonl")
-	a.ask(exitOK, "export", "--queue", "held", "--out", file)
-	a.untilWaiting(t, "held", 3)
-	stop := a.work("held", 10, func(*amqp.Channel, amqp.Delivery) {})
-	a.untilWaiting(t, "held", 0)
+	for kind, says := range map[string]string{"classic": "has 0 ready messages, and 3 unacked", "quorum": "could not be counted"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			a.filled("held", amqp.Table{"x-queue-type": kind}, 3)
+			file := a.saveAndPurge("backup.jsonl", map[string]int{"held": 3}, "held")
+			managed := file + "|--management|" + a.management
+			stop := a.work("held", 10, func(*amqp.Channel, amqp.Delivery) {})
 
-	a.publishTo(exitUsage, "held", file+"|--management|off", "could not be counted", "--accept duplicates")
-	eventually.True(t, hangTimeout, "the statistics show the messages", func() bool {
-		return strings.Contains(a.publishTo(exitOK, "held", file+"|--dry-run|--management|"+a.management), "and 3 unacked")
-	})
-	a.publishTo(exitUsage, "held", file+"|--management|"+a.management, "--accept duplicates")
-	stop()
-	a.untilWaiting(t, "held", 3)
+			if kind == "quorum" { // only statistics have its unacked messages
+				a.publishTo(exitUsage, "held", managed, says, "--accept duplicates")
+				managed += "|--accept|duplicates"
+			}
+			if said := a.publishTo(exitOK, "held", managed, "3 messages confirmed"); strings.Contains(said, "expected") {
+				t.Errorf("got %s, want no comparison for a queue with a consumer", said)
+			}
+			a.untilWaiting(t, "held", 0)
+
+			a.publishTo(exitUsage, "held", file+"|--management|"+a.management, says, "--accept duplicates")
+			a.publishTo(exitUsage, "held", file+"|--management|off", "could not be counted", "--accept duplicates")
+			stop()
+			a.untilWaiting(t, "held", 3)
+		})
+	}
+}
+
+func TestNodePublishToCountsWhatAPollerHolds(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("polled", nil, 1)
+	file := a.saveAndPurge("backup.jsonl", map[string]int{"polled": 1}, "polled")
+	managed := file + "|--management|" + a.management
+	a.publishTo(exitOK, "polled", managed, "has 0 ready messages.")
+
+	_, _, err := a.ch.Get("polled", false)
+	noError(t, err)
+	a.publishTo(exitUsage, "polled", managed, "has 0 ready messages, and 1 unacked", "--accept duplicates")
+}
+
+func TestNodePublishToDoesNotTrustAStreamsCount(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("log", nil, 3)
+	file := a.saveAndPurge("backup.jsonl", map[string]int{"log": 3}, "log")
+	_, err := a.ch.QueueDelete("log", false, false, false)
+	noError(t, err)
+	a.queue("log", amqp.Table{"x-queue-type": "stream"})
+
+	for _, management := range []string{a.management, "off"} {
+		flags := file + "|--management|" + management
+		a.publishTo(exitUsage, "log", flags, "is a stream", "--accept duplicates")
+		if said := a.publishTo(exitOK, "log", flags+"|--accept|duplicates", "3 messages confirmed"); strings.Contains(said, "expected") {
+			t.Errorf("got %s, want no comparison for a stream", said)
+		}
+	}
 }
 
 func TestNodePublishToKeepsWithinAPolicysLimit(t *testing.T) {

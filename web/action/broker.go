@@ -37,6 +37,8 @@ type Broker interface {
 type Inspector interface {
 	// Depth asks the queue itself, never statistics. It is cheap enough to be called between messages.
 	Depth(ctx context.Context, queue string) (Depth, error)
+	// Content also counts the unacked messages, and never takes them from statistics either.
+	Content(ctx context.Context, queue string) Content
 	// Cluster returns the name of the broker's cluster, or "" if the broker tells none.
 	Cluster(ctx context.Context) (string, error)
 	// DeadLettering returns what can be learned of a queue's settings.
@@ -53,6 +55,12 @@ type DeadLettering struct {
 	HasExchange, HasKey bool
 	Exchange, Key       string
 	TTL                 time.Duration
+}
+
+// Content is all messages of a queue at one moment. It is zero if the queue does not tell its unacked ones.
+type Content struct {
+	Counted        bool
+	Ready, Unacked int64
 }
 
 // Depth is a queue's own count at one moment.

@@ -129,7 +129,7 @@ func (c *copyCheck) reason(from *Record) string {
 	if from.Verb != Redrive {
 		how = c.ledger.redriveAlone(c.here.Queue)
 	}
-	return fmt.Sprintf("it is the twin of a dead letter that %s; %s sends it too", fate, how)
+	return fmt.Sprintf("a twin %s; %s sends such messages too", fate, how)
 }
 
 // redriveAlone names the action that skips only the twins of redriven messages.

@@ -21,6 +21,8 @@ const lookEvery = 100 * time.Millisecond
 type gauge struct {
 	c *courier
 	t *target
+	// fromFile is set for a PutBack, whose target may be any queue.
+	fromFile bool
 
 	// sent is what has gone out since t.facts were learned, and allowed what may go before the next look.
 	sent, allowed room
@@ -163,8 +165,8 @@ func (g *gauge) drops(ctx context.Context, now Depth) bool {
 
 var errTargetDrops = errors.New("messages are missing from the target")
 
-// countAfterwards compares the target with what it has confirmed. A consumer makes that meaningless, and a
-// difference is then worth a line only for a restore, where the target is the queue of the action.
+// countAfterwards compares the target with what it has confirmed. A consumer makes that meaningless, as does
+// a stream's lagging count. A difference is then worth a line only for a restore, where the target is the queue of the action.
 func (g *gauge) countAfterwards(ctx context.Context) error {
 	if g.confirmed == 0 {
 		return nil
@@ -187,10 +189,13 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	case short > 0:
 		remark("%s It has no consumer, but a client may poll it with basic.get.", difference(queue, now.Ready, want))
 	case g.c.Verb != Restore:
+	case g.fromFile && (g.t.facts.Stream || g.consumed || now.Consumers > 0):
 	case !now.Counted || !g.base.Counted:
 		remark("Queue %q could not be counted afterwards.", queue)
 	case now.Ready < want && (g.consumed || now.Consumers > 0):
 		remark("%s It has consumers.", difference(queue, now.Ready, want))
+	case now.Ready < want && g.fromFile && !g.t.facts.ExactDepth:
+		remark("%s It may be a stream, whose count lags.", difference(queue, now.Ready, want))
 	default:
 		remark("%s", difference(queue, now.Ready, want))
 	}

@@ -77,6 +77,13 @@ func (l *lookup) depth(ctx context.Context, queue string) (d Depth) {
 	return d
 }
 
+func (l *lookup) content(ctx context.Context, queue string) Content {
+	if l.inspector == nil {
+		return Content{}
+	}
+	return l.inspector.Content(ctx, queue)
+}
+
 // depthDuring does work, and counts the queue in the same round trip where the broker can.
 func (l *lookup) depthDuring(ctx context.Context, queue string, work func()) Depth {
 	if b, ok := l.broker.(capability.DepthCounter[Depth]); ok {

@@ -10,8 +10,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/web/internal/ackproof"
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // PutBack sends messages of a file to one queue, with the bytes and the routes of a restore. It takes nothing from a
@@ -51,6 +49,7 @@ func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message
 	c := &courier{preparer: &preparer{Request: &Request{Verb: Restore, Queue: queue}, lookup: &lookup{}}}
 	c.use(b)
 	p := &PutBack{courier: c, target: t, gauge: newGauge(c, t), messages: make([]putBackMessage, len(messages))}
+	p.gauge.fromFile = true
 	plan := newPlan(Restore, &Record{Queue: queue})
 	plan.byQueue[queue] = t
 	plan.targets = []*target{t}
@@ -104,27 +103,29 @@ func (p *PutBack) noteUnadmitted() {
 	}
 }
 
-// describeContent says what the queue holds. Statistics are asked only about a queue with a consumer: for some
-// seconds after an export and a purge, they still show the export's unacked messages.
+// describeContent says what the queue holds now. Statistics would still show 0 for what a consumer has just taken.
 func (p *PutBack) describeContent(ctx context.Context) (line string, mayHoldMessages bool) {
 	queue, depth := p.target.queue, p.target.facts.Depth
-	if !depth.Counted {
+	switch {
+	case !depth.Counted:
 		return fmt.Sprintf("Queue %q could not be counted.", queue), true
+	case p.target.facts.Stream:
+		return fmt.Sprintf("Queue %q is a stream, whose count lags. It was last counted at %s.", queue, plural.Of(depth.Ready, "message")), true
 	}
 
-	ready := fmt.Sprintf("Queue %q has %s", queue, plural.Of(depth.Ready, "ready message"))
-	if depth.Consumers == 0 {
-		return ready + ".", depth.Ready > 0
+	content := p.courier.content(ctx, queue)
+	if !content.Counted {
+		content.Ready = depth.Ready
 	}
 
-	var statistics ackproof.Statistics
-	if api, ok := p.courier.broker.(capability.AckCounter); ok {
-		statistics, _ = api.AckStatistics(ctx, queue)
-	}
-	if !statistics.Collected {
+	ready := fmt.Sprintf("Queue %q has %s", queue, plural.Of(content.Ready, "ready message"))
+	switch {
+	case depth.Consumers == 0 && content.Unacked == 0:
+		return ready + ".", content.Ready > 0
+	case !content.Counted:
 		return ready + ", and a consumer whose unacked messages could not be counted.", true
 	}
-	return fmt.Sprintf("%s, and %d unacked.", ready, statistics.Unacked), depth.Ready+statistics.Unacked > 0
+	return fmt.Sprintf("%s, and %d unacked.", ready, content.Unacked), content.Ready+content.Unacked > 0
 }
 
 // prepareFromFile leaves user_id and a truncated body to Broker.Send, which refuses such a message by itself.

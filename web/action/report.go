@@ -62,7 +62,7 @@ func (q *queueRun) reportLines(acted bool) (lines []string) {
 	if acted && q.planID != "" {
 		lines = o.Refused.Lines("could not go")
 	}
-	if acted {
+	if acted && (q.planID != "" || q.onPage) { // a command has just printed the plan of its one queue
 		lines = append(lines, o.Skipped.Lines("skipped")...)
 	}
 	lines = append(lines, o.Lines(string(q.Verb))...)

@@ -52,6 +52,23 @@ func (r *Router) DepthDuring(ctx context.Context, queue string, work func()) (d 
 	return d, err
 }
 
+// Content implements action.Inspector. For a quorum queue, the management API has only lagging counts.
+func (r *Router) Content(ctx context.Context, queue string) action.Content {
+	if r.broker.Product != source.RabbitMQ || !r.broker.AtLeast(3, 8) {
+		return action.Content{}
+	}
+	var listed management.Queue
+	if !r.getQueue(ctx, queue, &listed) || listed.Type != "classic" {
+		return action.Content{}
+	}
+
+	counts := r.management.CountsNow(ctx, queue)
+	if counts.Unacked == nil {
+		return action.Content{}
+	}
+	return action.Content{Counted: true, Ready: int64(counts.Ready), Unacked: int64(asCount(*counts.Unacked))}
+}
+
 func declarePassive(ch *amqp.Channel, queue string) (amqp.Queue, error) {
 	return ch.QueueDeclarePassive(queue, false, false, false, false, nil)
 }

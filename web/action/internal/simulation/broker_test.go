@@ -169,6 +169,8 @@ func (*modelConnection) DeadLettering(context.Context, string) (action.DeadLette
 	return action.DeadLettering{}, nil
 }
 
+func (*modelConnection) Content(context.Context, string) action.Content { return action.Content{} }
+
 func (*modelConnection) MissingPermission(context.Context, action.Route) (string, error) {
 	return "", nil
 }
