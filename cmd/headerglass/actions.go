@@ -199,7 +199,7 @@ func (f *actionFlags) act(
 	consent := &readConsent{std: std, named: f.named}
 	cfg.Prompt = consent.prompt()
 	cfg.JournalDir = r.Journal
-	cfg.RefusalDir = refusalDir(std.env)
+	cfg.StateDir = sharedStateDir(std.env)
 	cfg.Name = "headerglass " + string(r.Verb)
 	if _, _, err := cfg.Location(); err != nil {
 		return asUsage(err)

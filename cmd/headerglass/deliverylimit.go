@@ -9,19 +9,19 @@ import (
 	"github.com/headerglass/headerglass/web/broker"
 )
 
-// refusalDir returns the directory beside the default journal, or "" if env names no state directory.
-func refusalDir(env environment) string {
+// sharedStateDir returns the directory that has the default journal, or "" if env names no state directory.
+func sharedStateDir(env environment) string {
 	journal, err := journalFlag{}.journalDir(env)
 	if err != nil {
 		return ""
 	}
-	return filepath.Join(filepath.Dir(journal), "refusals")
+	return filepath.Dir(journal)
 }
 
 // watchDeliveryLimits has refusals remembered, and drops counted for AfterRun.
 func (f *brokerSource) watchDeliveryLimits(cfg *broker.Config, env environment) {
 	f.dropped = new(atomic.Int64)
-	cfg.RefusalDir = refusalDir(env)
+	cfg.StateDir = sharedStateDir(env)
 	cfg.OnLastDelivery = func() { f.dropped.Add(1) }
 }
 

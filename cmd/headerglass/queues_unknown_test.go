@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,6 +76,35 @@ func TestNodeCompatAnAutoDeleteQueueSurvivesEveryRead(t *testing.T) {
 			runCLI(t, "", append([]string{"export", "--out", filepath.Join(a.dir, "out.jsonl")}, args...)...)
 			a.untilWaiting(t, "temporary", n)
 		})
+	}
+}
+
+// They read with basic.get, so that neither is a consumer.
+func TestNodeCompatReadersWithOnlyReadPermissionSeeEachOther(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.fill(t, "orders.dlq", false, nil, 10)
+	_, flags := a.limitedUser("^$", "^$")
+	queue := append([]string{a.url, "orders.dlq"}, strings.Split(flags, "|")[1:]...)
+	state := environment{"XDG_STATE_HOME=" + t.TempDir()}
+
+	site, end := startPickingWith(t, state, append(slices.Clone(queue), "--mode=peek")...)
+	awaitMatches(t, site, "", 10)
+	for _, command := range [][]string{
+		{"query", "--count"}, {"query", "--top", "i"}, {"export", "--out", "-"}, {"delete", "--all", "--yes"},
+	} {
+		code, out, errs := runCLIWith(t, state, "", slices.Concat(command[:1], queue, command[1:])...)
+		uncountable := code == exitFailure && strings.Contains(errs, "may not count") // from RabbitMQ 4.3 on
+		if code != exitIncomplete && !uncountable {
+			t.Errorf("%q beside a reader that holds every message: exit code %d:\n%s%s", command, code, out, errs)
+		}
+	}
+	end()
+	a.untilWaiting(t, "orders.dlq", 10)
+
+	_, out, errs := runCLIWith(t, state, "", append([]string{"query"}, queue...)...)
+	if strings.Count(out, "\n") != 10 || strings.Contains(errs, "(held)") {
+		t.Errorf("after the reader has left:\n%s%s", out, errs)
 	}
 }
 

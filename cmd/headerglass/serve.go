@@ -29,7 +29,7 @@ type sourceFlags struct {
 	holdGiven      bool // the same for Hold
 	seekManagement bool // the management API was neither named nor turned off, so a URL in Management is a guess
 	awaitsBroker   bool // the broker was not up at the start, so sources that need its API wait for it
-	refusalDir     string
+	stateDir       string
 }
 
 // namedFlags name what is read.
@@ -238,7 +238,7 @@ func (c *sourceFlags) config() broker.Config {
 		Accept:                c.Accept,
 		ManagementURL:         c.Management.value,
 		SeekManagement:        c.seekManagement,
-		RefusalDir:            c.refusalDir,
+		StateDir:              c.stateDir,
 		Remedies:              brokerRemedies(),
 	}
 	c.Window.apply(&cfg)
@@ -263,7 +263,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		}
 		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")
 		f.holdGiven = f.holdGiven || flagGiven(kctx, std.env, "hold")
-		f.refusalDir = refusalDir(std.env)
+		f.stateDir = sharedStateDir(std.env)
 
 		contacted = contacted || f.Management.value == managementAuto
 		f.seekManagement = f.Management.value == "" || f.Management.value == managementAuto

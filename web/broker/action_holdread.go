@@ -365,11 +365,13 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 func (h *holder) get(ctx context.Context, held int) error {
 	for want := h.into.held(); want < held && h.into.held() == want && ctx.Err() == nil; {
 		n := min(held-want, pipelinedGets)
+		h.s.announceHold(want + n)
 		if err := h.ch.call(func() error { return getAtOnce(h.ch.ch, h.s.queue, n) }); err != nil {
 			return err
 		}
 		want += n
 	}
+	h.s.announceHold(h.into.held())
 	return context.Cause(ctx)
 }
 

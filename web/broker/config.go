@@ -101,9 +101,10 @@ type Config struct {
 	// Channels is how many channels an action may have open, of which it needs 4. With 0 it uses up to 8, and
 	// fewer where the user may have a limit. Only a quorum queue that a nack may reorder takes more than 4.
 	Channels int
-	// RefusalDir, if set, remembers the queues that were refused for a message near its delivery limit, so that the
+	// StateDir, if set, remembers the queues that were refused for a message near its delivery limit, so that the
 	// next refusal costs that message no delivery. Without it, they are remembered for as long as Hosts or the Consumer.
-	RefusalDir string
+	// It also tells other readers what this one holds after basic.get.
+	StateDir string
 	// JournalDir, if set, is the journal of other processes' actions. Their acks are not taken for a worker's.
 	JournalDir string
 	// OnLastDelivery, if set, is called for each message that its queue will drop when peek requeues it. It must not block.

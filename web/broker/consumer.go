@@ -38,6 +38,8 @@ type Consumer struct {
 	running atomic.Bool
 	// overQuota is set while the latest session was refused by a claim.
 	overQuota atomic.Bool
+	// metLocalHolder is set once a count has included the messages of another reader on this machine.
+	metLocalHolder atomic.Bool
 	// patience is after how long the broker has taken messages back that were held, in nanoseconds;
 	// 0: it never has.
 	patience atomic.Int64

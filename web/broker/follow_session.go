@@ -198,6 +198,7 @@ func (l *followSession) noteDelivered() {
 func (l *followSession) report(ctx context.Context, counts queueCounts) reading.Command {
 	l.c.delivered.seen.queueHolds(counts.ready)
 	count := reading.Count{Ready: counts.ready, Consumers: counts.others, AtLimit: l.atLimit(counts.ready)}
+	count.HoldersLeft = l.localHoldersLeft()
 	command := l.f.step(count)
 	if command.Verb == reading.CatchUp {
 		count.CaughtUp = l.f.catchUp(ctx)

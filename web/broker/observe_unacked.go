@@ -83,9 +83,16 @@ func (u *unackedCount) count(ctx context.Context, s *session, others int, held f
 		*u = unackedCount{}
 	case s.facts.Queue.Type == "quorum": // it would have counted such a client among the others
 		*u = unackedCount{known: true}
-	case s.tellsUnacked():
-		counts := ask()
-		u.add(counts.Unacked, held(), time.Now())
+	default:
+		var counts management.Counts
+		if s.tellsUnacked() {
+			counts = ask()
+		}
+		own := held()
+		if counts.Unacked == nil {
+			counts = s.countLocally(ctx, own)
+		}
+		u.add(counts.Unacked, own, time.Now())
 		u.listedReady = counts.Ready
 	}
 	s.c.status.heldElsewhere(u.elsewhere, u.known)

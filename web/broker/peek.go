@@ -61,6 +61,7 @@ func (s *session) peek(ctx context.Context) *Error {
 				),
 			}
 		}
+		s.local.Release()
 		s.sink.endLook()
 		c.status.paused(c.now().Add(c.cfg.Pause))
 		pause := time.NewTimer(c.cfg.Pause)

@@ -18,16 +18,16 @@ func (s *session) countOnly(ctx context.Context) *Error {
 	c := s.c
 
 	var q amqp.Queue
+	count := func() *Error {
+		var err error
+		if q, err = settledCount(func() (amqp.Queue, error) { return s.awaitCount(s.ch, s.queue) }); err != nil {
+			return s.explain(err)
+		}
+		return nil
+	}
 	counted := s.attempt.waiting != unknownDepth
 	if counted {
-		e := s.within(ctx, s.stepTimeout(), func() *Error {
-			var err error
-			if q, err = settledCount(func() (amqp.Queue, error) { return s.awaitCount(s.ch, s.queue) }); err != nil {
-				return s.explain(err)
-			}
-			return nil
-		})
-		if e != nil {
+		if e := s.within(ctx, s.stepTimeout(), count); e != nil {
 			return e
 		}
 	}
@@ -41,6 +41,10 @@ func (s *session) countOnly(ctx context.Context) *Error {
 	if s.tellsUnacked() && s.unacked.known {
 		counted = true
 		q.Messages = s.unacked.listedReady
+	} else if s.unacked.listedReady > q.Messages { // another reader has begun to requeue
+		if e := s.within(ctx, s.stepTimeout(), count); e != nil {
+			return e
+		}
 	}
 	if !counted {
 		return &Error{Kind: KindAccess, Msg: fmt.Sprintf(

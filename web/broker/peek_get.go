@@ -67,12 +67,16 @@ func (s *session) get(ctx context.Context, held, n int) (got int, e *Error) {
 	before := s.sink.arrived.Load()
 	for asked := 0; asked < n && got == asked && ctx.Err() == nil; {
 		batch := min(n-asked, inFlight)
+		s.announceHold(held + asked + batch)
 		if err := getAtOnce(s.ch, s.queue, batch); err != nil {
 			return got, s.explain(err)
 		}
 		asked += batch
 		got = asCount(s.sink.arrived.Load() - before)
 		s.steps.emptied = got < asked
+	}
+	if s.steps.emptied {
+		s.announceHold(held + got)
 	}
 	return got, nil
 }

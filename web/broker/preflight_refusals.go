@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"time"
@@ -18,8 +17,7 @@ func (s *session) refusalKey() (key refusals.Key, applies bool) {
 		return key, false
 	}
 
-	queue := fmt.Appendf(nil, "%q %q %q", slices.Sorted(slices.Values(c.dialer.Nodes())), c.dialer.VHost(), c.cfg.Queue)
-	return refusals.Key{Dir: c.cfg.RefusalDir, Name: fmt.Sprintf("%.16x.json", sha256.Sum256(queue))}, true
+	return refusals.Key{Dir: c.stateDir("refusals"), Name: c.stateName() + ".json"}, true
 }
 
 // recallRefusal adds an earlier refusal to the facts, or forgets it if the queue has shrunk or has another limit.

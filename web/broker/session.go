@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
+	"github.com/headerglass/headerglass/web/broker/internal/holders"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
@@ -78,6 +79,9 @@ type session struct {
 	leavesAlone bool
 	// holdChecksFirst is reading.Command.ChecksFirst of the hold that follows.
 	holdChecksFirst bool
+	local           holders.Holder
+	// mostHeldLocally is the most that other readers on this machine have held of a queue that cannot be counted.
+	mostHeldLocally uint64
 	// sawAll says that a pass has had every ready message.
 	sawAll bool
 	// These are answers that were asked for ahead of their use, or nil.
@@ -139,6 +143,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		}
 		e = s.run(ctx, asked)
 	}
+	s.local.Release()
 	c.delivered.finish(s.sink)
 	if s.holdEnded != nil {
 		s.holdEnded()
@@ -509,5 +514,6 @@ func (s *session) closeChannel(giveBack bool) bool {
 	if closed && s.cancelsWithClose() { // an arrival may have been in flight
 		s.countRequeued(s.sink.arrived.Load(), s.sink.held())
 	}
+	s.local.Release()
 	return closed
 }

@@ -69,6 +69,8 @@ type Count struct {
 	Ready, Consumers int
 	// AtLimit is set if a new message would push the oldest one out.
 	AtLimit bool
+	// HoldersLeft is set if the readers that held messages during a pass are known to have left.
+	HoldersLeft bool
 	// After CatchUp, the same count is given again with one of these.
 	CaughtUp, Behind bool
 }

@@ -271,6 +271,9 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	if c.Consumers < m.count.Consumers {
 		m.depth.expectReturns(now, m.audit.unackedUnseen)
 	}
+	if c.HoldersLeft {
+		m.audit.unackedUnseen = 0
+	}
 	m.count = c
 	m.countedAt = now
 	m.heldAtCount = m.audit.unackedUnseen
