@@ -94,7 +94,7 @@ func TestNodeCompatReadersWithOnlyReadPermissionSeeEachOther(t *testing.T) {
 		{"query", "--count"}, {"query", "--top", "i"}, {"export", "--out", "-"}, {"delete", "--all", "--yes"},
 	} {
 		code, out, errs := runCLIWith(t, state, "", slices.Concat(command[:1], queue, command[1:])...)
-		uncountable := code == exitFailure && strings.Contains(errs, "may not count") // from RabbitMQ 4.3 on
+		uncountable := code == exitFailed && strings.Contains(errs, "may not count") // from RabbitMQ 4.3 on
 		if code != exitIncomplete && !uncountable {
 			t.Errorf("%q beside a reader that holds every message: exit code %d:\n%s%s", command, code, out, errs)
 		}
