@@ -69,6 +69,9 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 				p.untilWaiting(t, "held", 60)
 				site, end := startPicking(t, "serve", "--amqp", p.url, "--queue", "held", "--management", management,
 					"--accept-redelivery-count", "--accept", "unknown-limit,shared-queue")
+				if kind == "quorum" && management == "off" { // what seems to be consumers could take arrivals that are not copied
+					want.said = "incomplete (gap): searched 60 of"
+				}
 				isRead := func(s checkedSource) bool { return s.Stored == 60 }
 				for _, form := range []string{"--count", "--format=flat"} {
 					what := fmt.Sprintf("query --server %s, management %s, answers %+v", form, management, want)

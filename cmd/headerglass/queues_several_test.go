@@ -121,23 +121,23 @@ func TestNodeARefusedQueueLeavesTheOthers(t *testing.T) {
 	a := startActing(t, sharedNode.Node(t))
 	a.service("a", "a.dlq", nil, 2, 0)
 	a.service("z", "z.dlq", nil, 3, 0)
-	a.fill(t, "fragile.dlq", false, nil, 4)
-	user := "user-" + a.vhost
-	a.node.Do(t, http.MethodPut, "users/"+user, map[string]any{"password": "made-up", "tags": "monitoring"})
-	a.node.Do(t, http.MethodPut, "permissions/"+a.vhost+"/"+user, map[string]any{"configure": ".*", "write": ".*", "read": "^(?!fragile)"})
-	login := []string{"--dead-letters", "--amqp-user", user, "--amqp-password", "made-up"}
-	out, errs := a.ask(exitIncomplete, append([]string{"query", "--count"}, login...)...)
+	// A read costs a delivery before RabbitMQ 4.3, and from then on starts the delay.
+	a.fill(t, "fragile.dlq", false, amqp.Table{
+		"x-queue-type": "quorum", "x-delivery-limit": int32(20), "x-delayed-retry-type": "all", "x-delayed-retry-min": int32(60_000),
+	}, 4)
+	out, errs := a.ask(exitIncomplete, "query", "--dead-letters", "--count")
 	if out != "5\n" || strings.Count(errs, `queue "fragile.dlq" was not read`) != 1 || !strings.Contains(errs, "searched 5 of") {
 		t.Errorf("got %s%s", out, errs)
 	}
-	site, end := startPicking(t, append(login, "--amqp", a.url, "--management", a.management)...)
+	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--dead-letters")
 	defer end()
 	var page string
 	eventual(t, "two of three are read", func() bool {
 		page = string(get(t, site+"/failures", http.StatusOK))
 		return strings.Contains(page, "2 of 3 queues") && !strings.Contains(page, "data-reload")
 	})
-	if !strings.Contains(page, "5 failed messages in what was read") || strings.Count(page, "fragile.dlq: ") != 1 {
+	namesCost := strings.Contains(page, "fragile.dlq (limit 20)") || strings.Contains(page, "fragile.dlq&#34; uses delayed retry")
+	if !strings.Contains(page, "5 failed messages in what was read") || !namesCost {
 		t.Errorf("the page says %s", page)
 	}
 	a.untilWaiting(t, "fragile.dlq", 4)
