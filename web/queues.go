@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -179,5 +180,5 @@ func sentence(err error) string {
 	if first >= "a" && first <= "z" {
 		first = string(msg[0] - 'a' + 'A')
 	}
-	return first + string(msg[1:]) + "."
+	return first + strings.TrimSuffix(string(msg[1:]), ".") + "."
 }

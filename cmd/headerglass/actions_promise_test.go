@@ -55,19 +55,6 @@ func TestNodeCompatActionPromises(t *testing.T) {
 	}
 }
 
-// killWhen starts a command, kills it once it has come so far, and waits until the broker has noticed.
-func (a *actingOn) killWhen(queue string, reached func() bool, command, flags string) {
-	cmd := childCommand(a.t.Context(), a.args(command, strings.Split(flags+"|--yes|--queue|"+queue, "|")...)...)
-	noError(a.t, cmd.Start())
-	eventual(a.t, "it has begun", reached)
-	_ = cmd.Process.Kill()
-	_ = cmd.Wait()
-	eventual(a.t, "the broker has noticed", func() bool {
-		q, err := a.ch.QueueDeclarePassive(queue, true, false, false, false, nil)
-		return err == nil && q.Consumers == 0
-	})
-}
-
 func killedMoveIsMovedBack(a *actingOn) {
 	a.filled("dlq", nil, 300)
 	a.queue("parking", nil)

@@ -70,10 +70,12 @@ func searchProc(local, remote netip.AddrPort) (socket, error) {
 		return socket{}, err
 	}
 
+	//lint:ignore SA1019 this is for where netlink, which it advises, has failed
 	sockets, err := proc.NetTCP()
 	if err != nil {
 		return socket{}, err
 	}
+	//lint:ignore SA1019 the same
 	sockets6, err := proc.NetTCP6()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // IPv6 may be disabled
 		return socket{}, err
