@@ -40,7 +40,8 @@ func TestDecide(t *testing.T) {
 	}{
 		{"classic", peek(preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit, AutoDelete: no, Delays: no, Federated: no}), nil, ""},
 		{"nothing known", peek(preflight.Queue{DeliveryLimit: preflight.UnknownLimit}), nil, "proceed delay-queue?, proceed federated?"},
-		{"nothing known, beside a consumer", preflight.Facts{Mode: source.Peek, Consumers: 1}, nil, "proceed delay-queue?, proceed federated?"},
+		{"nothing known, beside a consumer", preflight.Facts{Mode: source.Peek, Queue: preflight.Queue{DeliveryLimit: preflight.UnknownLimit}, Consumers: 1},
+			nil, "proceed delay-queue?, proceed federated?"},
 		{"auto-delete", peek(autoDelete), nil, ""},
 		{"auto-delete, beside a consumer", preflight.Facts{Mode: source.Peek, Queue: autoDelete, Consumers: 1}, nil, "warn auto-delete"},
 		{"auto-delete, drained", preflight.Facts{Mode: source.Drain, Queue: autoDelete}, nil, "refuse auto-delete"},
