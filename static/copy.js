@@ -2,8 +2,8 @@
 // Copies a value itself, not the escaped or truncated text that shows it.
 import { $, count, tell } from "./dom.js";
 
-/** An escape from \xa1 on stands for a byte that is no UTF-8, which a clipboard cannot hold. */
-const invalidByte = /^\\x(?!a0|ad)[a-f]/;
+/** @type {Record<number, string>} Why the server has not sent a text, by its status. */
+const refusals = { 410: "the message is no longer stored", 422: "it is not UTF-8 text. The download has its bytes." };
 
 /**
  * Reverses the escapes that make invisible characters visible.
@@ -13,7 +13,7 @@ function unescaped(text) {
   /** @type {Record<string, string>} */
   const letters = { n: "\n", r: "\r", t: "\t" };
   return text.replace(/\\(?:([nrt])|[xuU]([0-9a-f]+))/g,
-    (escape, letter, digits) => letters[letter] ?? (invalidByte.test(escape) ? escape : String.fromCodePoint(parseInt(digits, 16))));
+    (_, letter, digits) => letters[letter] ?? String.fromCodePoint(parseInt(digits, 16)));
 }
 
 /**
@@ -64,7 +64,7 @@ export async function copy(text, what) {
   };
   const failure = await write()
     .then(() => "", async () => (copiedByCommand(await text) ? "" : "the browser did not allow it"))
-    .catch((error) => (error.cause === 410 ? "the message is no longer stored" : "headerglass did not send it"));
+    .catch((error) => refusals[error.cause] ?? "headerglass did not send it");
   tell(failure ? `Not copied: ${failure}` : `${what} copied`);
 }
 

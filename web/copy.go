@@ -1,8 +1,11 @@
 package web
 
 import (
+	"bytes"
+	"math"
 	"net/http"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -20,6 +23,11 @@ func serveCopy(w http.ResponseWriter, text []byte, ok bool) error {
 		return params.Invalid("part", "The parameter part names nothing in this message.")
 	}
 
+	if !utf8.Valid(text) { // a clipboard would get U+FFFD in place of some bytes
+		http.Error(w, "This is not UTF-8 text. The download has its bytes.", http.StatusUnprocessableEntity)
+		return nil
+	}
+
 	// No browser may render a publisher's text.
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Disposition", "attachment")
@@ -31,7 +39,12 @@ func serveCopy(w http.ResponseWriter, text []byte, ok bool) error {
 func copiedPart(m archive.Message, shown facts.Message, d *fieldtable.Dialect, part string, at int) (text []byte, ok bool) {
 	var scratch query.Scratch
 	if part == "decompressed" {
-		shown.Body, _ = scratch.Body(m)
+		var whole bool
+		shown.Body, whole = scratch.Body(m)
+		shown.BodySize = math.MaxUint64 // unknown
+		if whole {
+			shown.BodySize = uint64(len(shown.Body))
+		}
 	}
 	if !strings.HasPrefix(part, "$body") {
 		return opened.Copy(shown, d, part, at)
@@ -42,5 +55,21 @@ func copiedPart(m archive.Message, shown facts.Message, d *fieldtable.Dialect, p
 		return nil, false
 	}
 	field := operand.Cell(m, d, &scratch)
-	return field.Text, field.Set && !field.Removed
+	return withoutReplacements(field.Text, m), field.Set && !field.Removed
+}
+
+// withoutReplacements makes a field of m's body invalid UTF-8 again, if its U+FFFD stands for something else. Unquoting a
+// JSON string writes that character for an invalid byte, and for half of a surrogate pair.
+func withoutReplacements(field []byte, m archive.Message) []byte {
+	replacement := []byte(string(utf8.RuneError))
+	if !bytes.Contains(field, replacement) {
+		return field
+	}
+
+	body, _ := new(query.Scratch).Body(m)
+	isSent := bytes.Contains(body, replacement) || bytes.Contains(body, []byte(`\ufffd`)) || bytes.Contains(body, []byte(`\uFFFD`))
+	if isSent && utf8.Valid(body) {
+		return field
+	}
+	return bytes.ReplaceAll(field, replacement, []byte{0xff})
 }

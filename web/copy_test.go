@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -61,10 +62,10 @@ func doIn(t *testing.T, ctx context.Context, steps ...browserStep) {
 
 func until(script string) browserStep { return browsertest.Until[chromedp.Void](script) }
 
-func copiesOn(t *testing.T, ctx context.Context, url string) []copiedText {
+func copiesOn(t *testing.T, ctx context.Context, link string) []copiedText {
 	t.Helper()
 
-	doIn(t, ctx, chromedp.Navigate(url), until(`!document.querySelector("#tree") || !!document.querySelector("#tree [tabindex='0']")`),
+	doIn(t, ctx, chromedp.Navigate(link), until(`!document.querySelector("#tree") || !!document.querySelector("#tree [tabindex='0']")`),
 		chromedp.Evaluate[chromedp.Void](pressCopyButtons), until("!!window.copies"))
 	return evaluateIn[[]copiedText](t, ctx, "window.copies")
 }
@@ -75,6 +76,7 @@ func hardToCopy() []message {
 		e.Str("empty", "")
 		e.Str("quotes", `""`)
 		e.Bytes("none", nil)
+		e.Str("latin1", "caf\xe9 \x93")
 		e.Str("lines", "a\r\n\tat b\\n\n\u202ec\n")
 		e.Nested("to", func(e *encode.Encoder) {
 			e.Int64("big", 1<<62+1)
@@ -93,6 +95,7 @@ func hardToCopy() []message {
 		{headers: large, body: []byte(strings.Repeat("é page\n", 1000))},
 		{body: []byte(strings.Repeat("\x00\x01\xff", 2000))},
 		{body: jsonItems(500)},
+		{props: textProperty("type", "caf\xe9 \x93"), body: []byte("caf\xe9")},
 	}
 }
 
@@ -159,7 +162,7 @@ func isCopyOf(m archive.Message, c copiedText) bool {
 		return isJSONOfFields(c.Text, headers.Scan(), true)
 	case c.At == 0:
 		p, _ := m.Header().Property(c.Path[1:])
-		return p.Form() != wire.FormShortStr || c.Text == string(p.Raw)
+		return p.Form() != wire.FormShortStr || c.Text == string(p.Raw) || (!utf8.Valid(p.Raw) && c.Text == fmt.Sprintf("% x", p.Raw))
 	}
 
 	way, _ := headers.Descend(c.At)
@@ -236,5 +239,52 @@ func TestCopyOmitsWhatWasRedacted(t *testing.T) {
 
 	for _, refused := range []string{"value&at=4", "value&at=5", "value&at=9999", "other"} {
 		f.get("/m/1?part=" + refused).want(http.StatusBadRequest)
+	}
+}
+
+func TestCopyRefusesTextThatAClipboardWouldChange(t *testing.T) {
+	long := strings.Repeat("plain ", 1000)
+	f := fixtureWith(t, []message{
+		{body: []byte(long + "caf\xe9")},
+		gzipMessage(`{"long":"` + long + "\",\"name\":\"caf\xe9\",\"escaped\":\"caf\xe9\\n\"}"),
+		{body: []byte(`{"half":"\ud83d"}`)},
+		{body: []byte(`{"sent":"\ufffd"}`)},
+		{body: []byte("x" + strings.Repeat("é", 40_000))},
+	})
+
+	for _, refused := range []string{"1?part=body", "2?part=decompressed", "2?part=$body.name", "2?part=$body.escaped", "3?part=$body.half"} {
+		f.get("/m/" + refused).want(http.StatusUnprocessableEntity)
+	}
+	if from, _ := attr(find(find(f.get("/m/1?more=1").html(), "id", "body"), "class", "copy js"), "data-url"); from == "" {
+		t.Error("a body on one page is copied from its escapes")
+	}
+
+	for link, want := range map[string]string{"4?part=$body.sent": "\ufffd", "5?part=body": "x" + strings.Repeat("é", 32<<10-1)} {
+		if got := string(f.get("/m/" + link).want(http.StatusOK).body); got != want {
+			t.Errorf("%s: got %d bytes, want %d", link, len(got), len(want))
+		}
+	}
+}
+
+func TestACopiedPathIsAFilter(t *testing.T) {
+	f := fixtureWith(t, []message{{
+		headers: table("a\u200bb", "1", "c\u00a0", "2", "caf\xe9", "3", "\U000e0041", "4"),
+		body:    []byte("{\"a\u200bb\":1,\"c\ufe0f\":2}"),
+	}, {headers: table("ab", "1", "c ", "2"), body: []byte(`{"ab":1,"c":2}`)}})
+
+	paths := 0
+	for n := range f.get("/m/1?view=full").html().Descendants() {
+		path, _ := attr(n, "data-path")
+		if path == "" {
+			continue
+		}
+
+		paths++
+		if got := f.get("/?q=" + url.QueryEscape(path+" > 0")).want(http.StatusOK).rows(); !slices.Equal(got, []string{"1"}) {
+			t.Errorf("%q matches %v, want message 1", path, got)
+		}
+	}
+	if paths != 6 {
+		t.Errorf("got %d paths, want 6", paths)
 	}
 }

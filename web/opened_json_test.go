@@ -104,8 +104,8 @@ func TestLongJSONHasToolsAsFarAsItIsShown(t *testing.T) {
 	}
 
 	cut := fixtureWith(t, []message{{body: numbers(5000)}}).get("/m/1").wantText("As JSON", "These are the first 200 lines")
-	if got := bytes.Count(cut.body, []byte(`data-path="$body`)); got != 199 {
-		t.Errorf("of a body that was cut: got %d fields, want 199", got)
+	if got := bytes.Count(cut.body, []byte(`data-path="$body`)); got != 198 {
+		t.Errorf("of a body that was cut: got %d fields, want 198, since the array is cut", got)
 	}
 }
 

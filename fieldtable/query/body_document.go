@@ -17,7 +17,7 @@ type BodyDocument struct {
 	More   bool
 }
 
-// DocumentField is a member of an object, or an element of an array. Its Path is "" if no filter can name it.
+// DocumentField is a member of an object, or an element of an array. Its Path is "" if no filter can read it.
 type DocumentField struct {
 	BodyField
 	// Depth is the number of steps in its path.
@@ -26,46 +26,90 @@ type DocumentField struct {
 	JSON []byte
 }
 
+// maxInnerJSON bounds the JSON inside the strings of one document. A string within a string counts again.
+const maxInnerJSON = 4 << 20
+
 // DocumentOf reads up to limit fields of m's body.
-func DocumentOf(m archive.Message, limit int) (d BodyDocument) {
+func DocumentOf(m archive.Message, limit int) BodyDocument {
 	if m.BodyRedacted() {
-		return d
+		return BodyDocument{}
 	}
 
-	var s Scratch
-	s.message = m
-	text := body.Unquoted(s.bodyContent())
-	seen := map[string]bool{}
-	repeatDepth := 0 // of the member with a repeated name that is being read. Paths find only the first.
-
-	s.body.decoder.Walk(text, maxSteps, func(path []body.Step, v body.Value) bool {
-		if d.More = len(d.Fields) == limit; d.More {
-			return false
-		}
-
-		field := DocumentField{BodyField: s.bodyField(path, v), Depth: len(path)}
-		if field.Depth <= repeatDepth {
-			repeatDepth = 0
-		}
-		if repeatDepth == 0 && seen[field.Path] {
-			repeatDepth = field.Depth
-		}
-		seen[field.Path] = true
-		if repeatDepth > 0 || len(field.Path) > maxFacetText {
-			field.Path = ""
-		}
-
-		if v.Kind == '"' && len(path) < maxSteps && body.HoldsJSON(v.Text) {
-			field.JSON = bytes.Clone(v.Text)
-		}
-		d.Fields = append(d.Fields, field)
-		return true
-	})
-
-	if len(d.Fields) > 0 {
-		d.Text = text.Bytes
+	r := documentReader{limit: limit, seen: map[string]bool{}}
+	r.message = m
+	text := body.Unquoted(r.bodyContent())
+	if !r.body.decoder.Walk(text, maxSteps, r.add) {
+		r.dropUnclosed(text)
 	}
-	return d
+
+	if len(r.document.Fields) > 0 {
+		r.document.Text = text.Bytes
+	}
+	return r.document
+}
+
+type documentReader struct {
+	Scratch
+
+	document  BodyDocument
+	limit     int
+	innerJSON int // bytes
+
+	seen map[string]bool // paths
+	// repeatDepth is that of the member with a repeated name that is being read. Paths find only the first.
+	repeatDepth int
+	// lastPath leads to the last field, and lastIndexes has the index in Fields for each of its steps.
+	lastPath    []body.Step
+	lastIndexes []int
+}
+
+func (r *documentReader) add(path []body.Step, v body.Value) (more bool) {
+	d := &r.document
+	holdsJSON := v.Kind == '"' && len(path) < maxSteps && body.HoldsJSON(v.Text)
+	if holdsJSON {
+		r.innerJSON += len(v.Text)
+	}
+	if d.More = len(d.Fields) == r.limit || r.innerJSON > maxInnerJSON; d.More {
+		return false
+	}
+
+	field := DocumentField{BodyField: r.bodyField(path, v), Depth: len(path)}
+	isRedacted := r.message.BodyValuesRedacted() && (&bodyPath{path}).isPlaceholder(v)
+	if r.isRepeat(&field) || isRedacted {
+		field.Path = ""
+	}
+	if holdsJSON {
+		field.JSON = bytes.Clone(v.Text)
+	}
+
+	r.lastPath = append(r.lastPath[:0], path...)
+	r.lastIndexes = append(r.lastIndexes[:len(path)-1], len(d.Fields))
+	d.Fields = append(d.Fields, field)
+	return true
+}
+
+// isRepeat must be shown every field, in order.
+func (r *documentReader) isRepeat(field *DocumentField) bool {
+	if field.Depth <= r.repeatDepth {
+		r.repeatDepth = 0
+	}
+	if r.repeatDepth == 0 && r.seen[field.Path] {
+		r.repeatDepth = field.Depth
+	}
+
+	r.seen[field.Path] = true
+	return r.repeatDepth > 0
+}
+
+// dropUnclosed removes the paths of the objects and arrays in which the text ends or breaks, since a filter reads only
+// whole values. They can only be those around the last field.
+func (r *documentReader) dropUnclosed(text body.Text) {
+	for i, index := range r.lastIndexes {
+		if r.body.decoder.Find(text, r.lastPath[:i+1], func(body.Value) bool { return false }) == body.Finished {
+			return
+		}
+		r.document.Fields[index].Path = ""
+	}
 }
 
 // IsContainer reports whether the field is an object or an array.

@@ -361,7 +361,7 @@ func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
 	text := s.bodyContent()
 	s.body.decoder.Leaves(text, maxSteps, func(path []body.Step, v body.Value) bool {
 		if more = len(fields) == limit; !more {
-			if field := s.bodyField(path, v); len(field.Path) <= maxFacetText {
+			if field := s.bodyField(path, v); field.Path != "" {
 				fields = append(fields, field)
 			}
 		}
@@ -370,10 +370,29 @@ func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
 	return fields, more
 }
 
+// bodyField has no Path if that would be longer than maxFacetText.
 func (s *Scratch) bodyField(path []body.Step, v body.Value) BodyField {
 	s.datum.setJSON(v)
 	shown := v.Text[:min(len(v.Text), maxFacetText)]
-	return BodyField{"$" + bodyName(path), FacetValue{Text: string(shown), Cut: len(shown) < len(v.Text), Kind: s.datum.jsonKind()}}
+	field := BodyField{Value: FacetValue{Text: string(shown), Cut: len(shown) < len(v.Text), Kind: s.datum.jsonKind()}}
+	if hasLongNames(path) {
+		return field
+	}
+
+	if operand := "$" + bodyName(path); len(operand) <= maxFacetText {
+		field.Path = operand
+	}
+	return field
+}
+
+// hasLongNames reports whether a path is too long to be written out. A name in JSON has no limit, and each field below it
+// would repeat it.
+func hasLongNames(path []body.Step) bool {
+	length := 0
+	for _, step := range path {
+		length += len(step.Name)
+	}
+	return length > maxFacetText
 }
 
 // InBody writes the filter for the messages whose body contains a text.

@@ -52,7 +52,7 @@ func (p *nearPaths) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) (i
 	if p.source.body != nil {
 		if content := s.bodyContent(); p.isWorthReading(content.Bytes) {
 			s.body.decoder.Leaves(content, maxSteps, func(path []body.Step, _ body.Value) bool {
-				return p.see((&condition{body: &bodyPath{path}}).allSteps())
+				return hasLongNames(path) || p.see((&condition{body: &bodyPath{path}}).allSteps())
 			})
 		}
 		return true

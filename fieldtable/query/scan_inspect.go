@@ -303,6 +303,10 @@ func (w *fieldWalker) showBody(wrapped bool) (whole bool) {
 	return w.body.decoder.Walk(text, inspectedDepth, func(path []body.Step, v body.Value) bool {
 		depth := len(path) - 1
 		last := path[depth]
+		if hasLongNames(path) {
+			return true
+		}
+
 		echoes := failure.NamesException(last.Name) || (wrapped && depth == 0 && failure.EchoesInEnvelope(last.Name))
 		if ends[depth] == 0 || last.Index >= inspectedBodyElements || echoes {
 			ends[depth+1] = 0

@@ -13,6 +13,7 @@ import (
 const (
 	bodyBytes = 64 << 10 // of a body that is looked into
 	bodyParts = 200      // values of it that are compared one by one
+	pathBytes = 1 << 10  // of a path that is followed further; each value below it repeats it
 )
 
 // part is a value within a body, as JSON writes it.
@@ -31,6 +32,14 @@ func partsOf(body []byte) (all []part) {
 	}
 	var walk func(path string, v any)
 	walk = func(path string, v any) {
+		if len(all) == bodyParts {
+			return
+		}
+		if len(path) > pathBytes {
+			all = appendPart(all, path, v)
+			return
+		}
+
 		switch v := v.(type) {
 		case map[string]any:
 			for _, name := range slices.Sorted(maps.Keys(v)) {
@@ -41,11 +50,14 @@ func partsOf(body []byte) (all []part) {
 				walk(path+"["+strconv.Itoa(i)+"]", one)
 			}
 		default:
-			if text, err := json.Marshal(v); err == nil && len(all) < bodyParts {
-				all = append(all, part{path, string(text)})
-			}
+			all = appendPart(all, path, v)
 		}
 	}
 	walk("", whole)
 	return all
+}
+
+func appendPart(all []part, path string, v any) []part {
+	text, _ := json.Marshal(v) // it was decoded from JSON
+	return append(all, part{path, string(text)})
 }

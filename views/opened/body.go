@@ -106,12 +106,12 @@ func firstLines(text []byte) []byte {
 // pageWords is the size of a page.
 func (b *Body) pageWords() string { return kit.Itoa(cmp.Or(b.page, bodyPage)>>10) + " KiB" }
 
-// showsJSON reports whether the body is formatted, as it was sent or decompressed.
-func (in *Opened) showsJSON() bool {
+// showsDocument reports whether the formatted body, as it was sent or decompressed, is the JSON that filters read.
+func (in *Opened) showsDocument() bool {
 	if in.decompressed != nil {
-		return in.decompressed.JSON != nil
+		return in.decompressed.JSON != nil && bytes.Equal(in.decompressed.text, in.document.Text)
 	}
-	return in.Body.JSON != nil
+	return in.Body.JSON != nil && bytes.Equal(in.Message.Body, in.document.Text)
 }
 
 // bodyFormat says in a word how the body is shown.

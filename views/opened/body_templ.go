@@ -216,7 +216,7 @@ func bodyPane(in *Opened) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if in.document.Text != nil && !in.showsJSON() {
+		if in.document.Text != nil && !in.showsDocument() {
 			templ_7745c5c3_Err = otherJSON(in).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/kit"
@@ -26,7 +27,7 @@ func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []b
 	switch {
 	case part == "body" && !m.BodyRedacted:
 		if looksLikeText(kit.Clip(m.Body, bodyPage)) {
-			return m.Body, true
+			return bodyText(m), true
 		}
 		return spacedHex(m.Body), true
 	case part == "formatted" && !m.BodyRedacted:
@@ -35,7 +36,7 @@ func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []b
 		if pretty, ok := prettyJSON(m.Body); ok {
 			return pretty, true
 		}
-		return m.Body, true
+		return bodyText(m), true
 	case part == "bytes" && m.HasHeaders:
 		return hex.AppendEncode(nil, m.Headers), true
 	case part != "value" || !m.HasHeaders:
@@ -61,6 +62,20 @@ func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []b
 		return text, true
 	}
 	return spacedHex(v.Raw()), true
+}
+
+// bodyText leaves out a character in which a cut body ends.
+func bodyText(m facts.Message) []byte {
+	if uint64(len(m.Body)) == m.BodySize {
+		return m.Body
+	}
+
+	for start := max(len(m.Body)-utf8.UTFMax+1, 0); start < len(m.Body); start++ {
+		if !utf8.FullRune(m.Body[start:]) {
+			return m.Body[:start]
+		}
+	}
+	return m.Body
 }
 
 func spacedHex(b []byte) []byte {
@@ -186,11 +201,35 @@ func (b *treeBuilder) copySource(n *Node, v fieldtable.Value) *copySource {
 	return &copySource{what: "JSON", url: copyURL(b.Links, b.Key, "value", n.Offset)}
 }
 
-func propertyCopy(r PropertyRow) *copySource {
+// propertyCopy has a text that is not UTF-8 in hex, like that of a header.
+func (in *Opened) propertyCopy(r PropertyRow) *copySource {
 	if r.Removed {
 		return nil
 	}
+
+	for _, p := range in.Message.Properties {
+		if p.Name == r.Name && p.Form() == wire.FormShortStr && !utf8.Valid(p.Raw) {
+			return &copySource{what: "Value as hex", text: string(spacedHex(p.Raw))}
+		}
+	}
 	return &copySource{}
+}
+
+// copiedPath writes the invisible characters in a header's path as a filter reads them. Such a name is always quoted.
+func copiedPath(path string) string {
+	var escaped strings.Builder
+	for _, r := range path {
+		character := utf8.AppendRune(nil, r)
+		if kit.VisibleText(character) == string(character) {
+			escaped.Write(character)
+			continue
+		}
+
+		for _, b := range character {
+			fmt.Fprintf(&escaped, `\x%02x`, b)
+		}
+	}
+	return escaped.String()
 }
 
 func (in *Opened) headersCopy() copySource {
@@ -210,7 +249,8 @@ func (in *Opened) bodyCopy() copySource {
 	if uint64(len(in.Message.Body)) < in.Message.BodySize {
 		source.what = "First " + kit.Size(in.Body.Kept) + " of the body"
 	}
-	if in.Body.PrevURL == "" && in.Body.NextURL == "" {
+	isOnePage := in.Body.PrevURL == "" && in.Body.NextURL == ""
+	if isOnePage && (in.Body.Dump != nil || utf8.Valid(in.Message.Body)) {
 		return source
 	}
 

@@ -2,12 +2,14 @@ package opened
 
 import (
 	"encoding/json"
+	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/views/kit"
 )
 
 type decompressedJSON struct {
 	Body
+	text   []byte
 	source copySource
 }
 
@@ -34,8 +36,8 @@ func (in *Opened) buildDecompressed(o Options) *decompressedJSON {
 	if body.JSON == nil && !json.Valid(o.DecompressedJSON) {
 		source.what = "First " + kit.Size(body.Kept) + " of the decoded body"
 	}
-	if body.NextURL != "" {
+	if body.NextURL != "" || !utf8.Valid(o.DecompressedJSON) {
 		source.url = copyURL(in.Links, in.Message.Key(), "decompressed", 0)
 	}
-	return &decompressedJSON{body, source}
+	return &decompressedJSON{body, o.DecompressedJSON, source}
 }

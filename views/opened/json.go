@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"html"
 	"net/url"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/a-h/templ"
 
@@ -18,7 +20,8 @@ const (
 	// menuLines have a menu beside their tools. On thousands of lines, its links would double the page.
 	menuLines = 200
 
-	jsonIndent = "  "
+	jsonIndent      = "  "
+	jsonPunctuation = `{}[],:"`
 )
 
 // jsonLine is a line of formatted JSON: a name and its value, and what stands around them.
@@ -63,9 +66,19 @@ func (line jsonLine) text() templ.Component {
 
 // jsonPairing gives each line of formatted JSON its field. Both are in the order of the text.
 type jsonPairing struct {
+	// fields are those left of the text that is being paired. The lines of a string's JSON never see the fields after it.
 	fields   []query.DocumentField
 	maxLines int
 	paired   int
+}
+
+// bodyLines has no fields if the formatted body is not the text that filters read, as when it declares another charset.
+func (in *Opened) bodyLines(parts []kit.Part) []jsonLine {
+	p := in.jsonPairing()
+	if !in.showsDocument() {
+		p.fields = nil
+	}
+	return p.lines(slices.Clone(parts), 0)
 }
 
 func (in *Opened) jsonPairing() *jsonPairing {
@@ -121,10 +134,15 @@ func (p *jsonPairing) pair(line *jsonLine) {
 		return
 	}
 
-	line.inner, line.isInnerCut = p.format(field.JSON, field.Depth)
-	for len(p.fields) > 0 && p.fields[0].Depth > field.Depth { // those of the lines that were cut
-		p.fields = p.fields[1:]
+	inside := 0
+	for inside < len(p.fields) && p.fields[inside].Depth > field.Depth {
+		inside++
 	}
+
+	after := p.fields[inside:]
+	p.fields = p.fields[:inside]
+	line.inner, line.isInnerCut = p.format(field.JSON, field.Depth)
+	p.fields = after
 }
 
 // format lays out the first lines of a text. Unlike json.Indent, it takes one that ends early.
@@ -144,6 +162,9 @@ func (p *jsonPairing) format(text []byte, depth int) (lines []jsonLine, isCut bo
 	rest := string(text)
 	for rest != "" && written <= p.maxLines {
 		token := rest[:max(stringLength(rest), 1)]
+		if !strings.ContainsAny(token[:1], jsonPunctuation) {
+			token = rest[:literalLength(rest)]
+		}
 		rest = strings.TrimLeft(rest[len(token):], " \t\r\n")
 		opens := token == "{" || token == "["
 
@@ -160,7 +181,7 @@ func (p *jsonPairing) format(text []byte, depth int) (lines []jsonLine, isCut bo
 			out = append(out, token...)
 			if opens {
 				newLine(1)
-			} else if token == "," {
+			} else if token == "," || (rest != "" && !strings.ContainsAny(rest[:1], ",:]}")) { // invalid JSON must not lengthen a value
 				newLine(0)
 			}
 		}
@@ -183,6 +204,14 @@ func stringLength(text string) int {
 		case '"':
 			return i + 1
 		}
+	}
+	return len(text)
+}
+
+// literalLength returns the length of the number or word with which a text begins.
+func literalLength(text string) int {
+	if end := strings.IndexAny(text, jsonPunctuation+" \t\r\n"); end >= 0 {
+		return end
 	}
 	return len(text)
 }
@@ -236,7 +265,8 @@ func splitParts(parts []kit.Part, length int) (head, rest []kit.Part) {
 // fieldCopy has a short value on the page. An attribute would change some characters.
 func (in *Opened) fieldCopy(f *query.DocumentField) *copySource {
 	text := f.Value.Text
-	if text != "" && !f.Value.Cut && !f.IsContainer() && kit.VisibleText([]byte(text)) == text {
+	isPlain := kit.VisibleText([]byte(text)) == text && !strings.ContainsRune(text, utf8.RuneError)
+	if text != "" && !f.Value.Cut && !f.IsContainer() && isPlain {
 		return &copySource{text: text}
 	}
 
