@@ -23,8 +23,8 @@ type Socket struct {
 	uncertified bool
 	mu          sync.Mutex
 	err         error
-	heard       time.Time // when something was read last
-	begin       []byte    // the first octets that arrived, no more than say which protocol it is
+	heard       lastHeard
+	begin       []byte // the first octets that arrived, no more than say which protocol it is
 	closing     closeFinder
 	rescoped    atomic.Bool // see Rescoped
 }
@@ -78,14 +78,11 @@ func (s *Socket) beginning(b []byte) {
 	}
 }
 
-// EndedAt is when the connection ended: of one that failed, when something was read last.
+// EndedAt is when the connection ended: of one that failed, when it was last known to work.
 func (s *Socket) EndedAt(now time.Time) time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.err != nil && !s.heard.IsZero() {
-		return s.heard
-	}
-	return now
+	return s.heard.endedAt(now, s.err != nil, s.dialer.heartbeat)
 }
 
 func (s *Socket) Read(p []byte) (int, error) {
@@ -98,7 +95,7 @@ func (s *Socket) Read(p []byte) (int, error) {
 	s.Note(err)
 	if n > 0 {
 		s.mu.Lock()
-		s.heard = time.Now()
+		s.heard.note(time.Now(), s.dialer.heartbeat)
 		s.closing.scan(p[:n])
 		s.mu.Unlock()
 	}
