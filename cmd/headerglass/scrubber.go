@@ -49,7 +49,7 @@ type scrubber struct {
 func newScrubber(out io.Writer, args []string, env environment) *scrubber {
 	s := &scrubber{
 		out:         out,
-		urlPassword: regexp.MustCompile(`(?i)((?:amqp|http|rabbitmq)s?(?:[+-]\w+)*:/+[^\s:/@"]*:)[^\s"]*@`),
+		urlPassword: regexp.MustCompile(`(?i)((?:amqp|http|rabbit(?:mq)?)s?(?:[+-]\w+)*:/+[^\s:/@"]*:)[^\s"]*@`),
 		envValue:    regexp.MustCompile(`(from envar \w+_(?:PASSWORD|SECRET)=)"(?:[^"\\]|\\.)*"`),
 		jsonString:  regexp.MustCompile(`"(?:[^"\\]|\\.)*"`),
 	}

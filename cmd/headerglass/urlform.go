@@ -64,7 +64,7 @@ func (l commandLine) urlIndex() int {
 // isBrokerAddress reports whether text names a broker, also in a notation that package broker only answers with the
 // URL that was meant. A connection string needs a semicolon, since host=a may be a directory of Parquet files.
 func isBrokerAddress(text string) bool {
-	const scheme = `^((py)?amqp|(lib)?rabbitmq)s?([+-]\w+)*://`
+	const scheme = `^((py)?amqp|(lib)?rabbit(mq)?)s?([+-]\w+)*://`
 	const host = `\s*(host|hostname|server)\s*=`
 	return regexp.MustCompile(`(?is)` + scheme + `|^` + host + `.*;|;` + host).MatchString(spelled.URL(text))
 }

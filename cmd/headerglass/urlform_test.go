@@ -184,7 +184,7 @@ func TestURLWorksAsItWasPasted(t *testing.T) {
 
 func TestDotNetAddressGetsTheURLThatWasMeant(t *testing.T) {
 	t.Parallel()
-	for _, address := range []string{"rabbitmq://al:zq@h/v", "host=h;virtualHost=v;username=al;password=zq"} {
+	for _, address := range []string{"rabbitmq://al:zq@h/v", "rabbit://al:zq@h/v", "host=h;virtualHost=v;username=al;password=zq"} {
 		for _, line := range []string{"URL", "URL q", "query URL q", "query --amqp URL --queue q"} {
 			code, _, errs := runCLI(t, "", strings.Fields(strings.Replace(line, "URL", address, 1))...)
 			if code != exitUsage || !strings.Contains(errs, "Try: amqp://al:PASSWORD@h/v\nFor help") || strings.Contains(errs, "zq") {

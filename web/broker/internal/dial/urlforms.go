@@ -13,7 +13,7 @@ import (
 )
 
 // standardURL returns an amqp:// or amqps:// URL. Celery's schemes only choose a library, and are accepted. The
-// addresses of .NET frameworks mean more than a URL can say, so the error offers the URL that was probably meant.
+// addresses of .NET frameworks and OpenStack mean more than a URL can say, so the error offers the URL that was probably meant.
 func standardURL(text string) (string, error) {
 	text = spelled.URL(text)
 	if text == "" {
@@ -27,11 +27,11 @@ func standardURL(text string) (string, error) {
 		return "amqp:" + rest, nil
 	case "amqps", "pyamqps":
 		return "amqps:" + rest, nil
-	case "rabbitmq", "rabbitmqs":
+	case "rabbitmq", "rabbitmqs", "rabbit", "rabbits":
 		return "", fmt.Errorf("%s. Try: %s", rule, readForeignURL(scheme, rest))
 	}
 
-	if regexp.MustCompile(`^((py)?amqp|(lib)?rabbitmq)s?([+-]\w+)+$`).MatchString(scheme) { // such as amqp+ssl
+	if regexp.MustCompile(`^((py)?amqp|(lib)?rabbit(mq)?)s?([+-]\w+)+$`).MatchString(scheme) { // such as amqp+ssl
 		return "", fmt.Errorf("%s. Try: %s", rule, readForeignURL(scheme, rest))
 	}
 	if address := readConnectionString(text); address.hosts != "" {
@@ -68,7 +68,7 @@ type foreignAddress struct {
 // readForeignURL reads //user:password@host/vhost, to which MassTransit adds /queue. It does without url.Parse, which
 // takes a part of a password with an unescaped / for the port.
 func readForeignURL(scheme, rest string) foreignAddress {
-	address := foreignAddress{secure: regexp.MustCompile(`(amqp|rabbitmq)s|ssl|tls`).MatchString(scheme)}
+	address := foreignAddress{secure: regexp.MustCompile(`(amqp|rabbit(mq)?)s|ssl|tls`).MatchString(scheme)}
 	rest = strings.TrimPrefix(rest, "//")
 
 	if at := strings.LastIndex(rest, "@"); at >= 0 {

@@ -20,6 +20,7 @@ func TestURLsAsPeopleSaveThem(t *testing.T) {
 func TestOtherNotationsGetTheURLThatWasMeant(t *testing.T) {
 	for _, tc := range [][2]string{
 		{"rabbitmq://al:zq@h/shop/orders?durable=true", "amqp://al:PASSWORD@h/shop"},
+		{"rabbit://al:zq@h:5672/shop", "amqp://al:PASSWORD@h:5672/shop"},
 		{"rabbitmqs://h:1", "amqps://USER:PASSWORD@h:1/%2F"},
 		{"rabbitmq://al:1/zq@zq#@h/%2F", "amqp://al:PASSWORD@h/%2F"},
 		{"rabbitmq://h/v?password=zq@zq", "amqp://USER:PASSWORD@HOST/%2F"},
