@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/action"
@@ -18,11 +19,16 @@ func redriveDeadLetters(ctx context.Context, std stdio, cfg broker.Config, r act
 
 	twins := found.newTwins(cfg, r.Journal)
 	var parts []action.Part
+	var guessed atomic.Int64
 	for _, q := range found.list {
 		rule := found.rules[q.Name]
 		parts = append(parts, action.Part{Name: q.Name, Open: opener(cfg, q.Name), Leave: func(m archive.Message) string {
 			rule.AddTo(twins, m)
-			return rule.Leave(m)
+			why := rule.Leave(m)
+			if why == broker.OnlyGuessed {
+				guessed.Add(1)
+			}
+			return why
 		}})
 	}
 
@@ -40,5 +46,6 @@ func redriveDeadLetters(ctx context.Context, std stdio, cfg broker.Config, r act
 
 	report, err := action.RunAll(ctx, r, parts)
 	report.Partial = report.Partial || found.incomplete || len(unmatched) > 0
+	report.Failed += int(guessed.Load()) // query counts them, so a script must not take the job for done
 	return report, err
 }

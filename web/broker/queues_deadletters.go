@@ -296,10 +296,15 @@ func (r *DeadLetterRule) Leave(m archive.Message) (why string) {
 		return "the routing is unknown, so another queue may hold the same failure; try again, or name the queue alone"
 	}
 	if why == "" && r.failuresOnly && r.onlyGuessedToHaveFailed(m) {
-		return "only names suggest that it has failed, so it may be an event that waits for its consumer; a redrive of this queue alone sends it"
+		return OnlyGuessed
 	}
 	return why
 }
+
+// OnlyGuessed is the reason of [DeadLetterRule.Leave] for a message that counts as a dead letter, and that only the
+// user can decide to send.
+const OnlyGuessed = "only names suggest that it has failed, so it may be an event that waits for its consumer; " +
+	"a redrive of this queue alone sends it"
 
 // onlyGuessedToHaveFailed reports whether neither a framework, nor the broker, nor an earlier redrive has recorded a failure.
 func (r *DeadLetterRule) onlyGuessedToHaveFailed(m archive.Message) bool {
