@@ -2,6 +2,7 @@ package query
 
 import (
 	"bytes"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
@@ -143,8 +144,12 @@ func (l *literal) spellsNested() bool {
 // orEqualsRow returns yes if l is the whole text that a row shows for the array or table d. Otherwise it returns
 // byElements, the outcome for the elements of d.
 func (l *literal) orEqualsRow(byElements truths, s *Scratch, d *datum) truths {
-	if byElements&isYes != 0 || !l.spellsNested() || d.value == nil || !d.nested() || d.removed {
+	if byElements&isYes != 0 || !l.spellsNested() || !d.nested() || d.removed {
 		return byElements
+	}
+	if d.value == nil {
+		bothEmpty := l.text[0] == d.bytes[0] && isEmptyJSON(l.text) && isEmptyJSON(d.bytes)
+		return byElements.or(truthOf(bothEmpty || bytes.Equal(l.text, d.bytes)))
 	}
 	if s.eachElement(d, true, func(*datum) bool { return true }) != isNo { // damage cuts the text short
 		return byElements
@@ -155,6 +160,19 @@ func (l *literal) orEqualsRow(byElements truths, s *Scratch, d *datum) truths {
 		return isYes
 	}
 	return byElements
+}
+
+// joinEmptyArray reads a [] that stands here as the value "[]", and not as the header without a name.
+func (p *parser) joinEmptyArray() {
+	if !p.tok.is("[") {
+		return
+	}
+
+	rest, closes := strings.CutPrefix(strings.TrimLeft(p.lex.src[p.tok.end:], " "), "]")
+	if closes && !strings.HasPrefix(rest, "]") { // in a name, ]] is one bracket
+		p.lex.pos = len(p.lex.src) - len(rest)
+		p.tok = token{kind: tokName, off: p.tok.off, end: p.lex.pos, text: "[]"}
+	}
 }
 
 // notIf negates t if not is set.

@@ -52,7 +52,7 @@ func TestHeadersCompareByTheirElements(t *testing.T) {
 		{"tags = '[vip, eu]'", Yes},
 		{"tags NOT IN ('[vip, eu]')", No},
 		{"tags[*] != vip", Yes},
-		{"length(tags) = 3", Unknown},
+		{"length(tags) = 2", Yes},
 		{"tags = (wanted)", Yes},
 		{"wanted != (tags)", No},
 		{"tags = (others)", No},

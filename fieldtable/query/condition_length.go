@@ -1,15 +1,17 @@
 package query
 
 import (
+	"bytes"
 	"strconv"
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 )
 
-// lengthCheck compares the number of characters of a text, such as
+// lengthCheck compares the number of characters of a text, of the elements of an array, or of the fields of a table:
 //
 //	length($body.title) > 60
+//	length($body.items) = 0
 //
 // Any other value has no length.
 type lengthCheck struct {
@@ -18,11 +20,65 @@ type lengthCheck struct {
 }
 
 func (l *lengthCheck) holds(_ *Scratch, d *datum) truths {
-	if d.class != classText {
+	switch {
+	case d.class == classText:
+		return l.compare(utf8.RuneCount(d.bytes))
+	case !d.nested() || d.removed: // redaction may have overwritten the elements' lengths
 		return isUnknown
+	case d.value == nil:
+		return l.compare(jsonLength(d.bytes))
 	}
 
-	switch n := utf8.RuneCount(d.bytes); {
+	table, _ := d.value.Table()
+	scan := table.Scan()
+	if array, ok := d.value.Array(); ok {
+		scan = array.Scan()
+	}
+
+	n := 0
+	for scan.Next() {
+		n++
+	}
+	if scan.Err() != nil {
+		return anyTruth
+	}
+	return l.compare(n)
+}
+
+// jsonLength counts the elements of a valid JSON array, or the members of an object.
+func jsonLength(json []byte) int {
+	if isEmptyJSON(json) {
+		return 0
+	}
+
+	n, depth := 1, 0
+	inString := false
+	for i := 0; i < len(json); i++ {
+		switch c := json[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			inString = !inString
+		case inString:
+		case c == '[' || c == '{':
+			depth++
+		case c == ']' || c == '}':
+			depth--
+		case c == ',' && depth == 1:
+			n++
+		}
+	}
+	return n
+}
+
+// isEmptyJSON is given an array or an object.
+func isEmptyJSON(json []byte) bool {
+	rest := bytes.TrimSpace(json[1:])
+	return len(rest) == 1 && (rest[0] == ']' || rest[0] == '}')
+}
+
+func (l *lengthCheck) compare(n int) truths {
+	switch {
 	case n < l.limit:
 		return truthOf(l.op == "<" || l.op == "<=" || l.op == "<>")
 	case n > l.limit:

@@ -108,7 +108,8 @@
 // In a body, an array or object is first compared as its JSON text. Then an array matches by any
 // element, and LIKE looks at an object's values. MATCHES sees only the JSON text.
 //
-// IS NULL, EXISTS, a name by itself, type() and length() do not look inside a value.
+// IS NULL, EXISTS, a name by itself and type() do not look inside a value. length() counts an
+// array's elements, or the fields of a table or an object. [] is the empty array.
 //
 // # Arithmetic
 //

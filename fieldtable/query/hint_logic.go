@@ -261,7 +261,7 @@ func quotedName(n node, e *Evidence) (name, rest string, ok bool) {
 	return string(text.result.text), rest, ok
 }
 
-// lengthNotes are for length() of a header that is never a string. The condition is then unknown for every message.
+// lengthNotes are for length() of a header that never has one. The condition is then unknown for every message.
 func (q *Filter) lengthNotes(e Evidence) (notes []Note) {
 	visit(q.root, func(c *condition) {
 		if _, isLength := c.test.(*lengthCheck); !isLength || c.prop != nil || len(c.path.steps) > 0 {
@@ -269,15 +269,12 @@ func (q *Filter) lengthNotes(e Evidence) (notes []Note) {
 		}
 
 		i := slices.IndexFunc(e.Names, func(k archive.KeyCount) bool { return k.Key == c.path.name })
-		if i < 0 || e.Names[i].Tags['S']+e.Names[i].Tags['s'] > 0 {
+		if i < 0 {
 			return
 		}
-
-		text := "length() counts the characters of a string, and " + c.operand() + " is not a string."
-		if e.Names[i].Tags['A'] > 0 {
-			text += " An array has more than two elements if EXISTS(" + c.operand() + "[2])."
+		if tags := e.Names[i].Tags; tags['S']+tags['s']+tags['A']+tags['F'] == 0 {
+			notes = append(notes, Note{Text: "length() is for a string, an array or a table, and " + c.operand() + " is none of them."})
 		}
-		notes = append(notes, Note{Text: text})
 	})
 	return notes
 }

@@ -150,7 +150,7 @@ func meantOperand(c *condition, e Evidence) (operand, sentence string) {
 	if fields := e.nestedFields(name); len(fields) > 0 {
 		return fields[0], "There is a nested field " + fields[0] + "."
 	}
-	if i := header(first); dotted && i >= 0 && e.Names[i].Tags['S'] > 0 {
+	if i := header(first); dotted && i >= 0 && e.Names[i].Tags['S']+e.Names[i].Tags['x'] > 0 {
 		return "", Name([]byte(e.Names[i].Key)) + " is a string. A filter cannot name fields in it, but CONTAINS finds its text."
 	}
 	if dotted && first != "" && len(e.Names) == 0 {

@@ -193,6 +193,8 @@ func (c *sampledCondition) typeProbe(t *sampledTerm, hasText, hasOther bool) []s
 	unquoted := c.withLiterals(t, func(l *literal) string { return string(l.text) })
 
 	switch {
+	case t.lastDay != nil:
+		return t.lastDay.probe(t)
 	case isEquality(t.test) && l.isBool && hasText:
 		return []string{c.operand + " MATCHES " + Text("(?i)^"+text+"$") + " AND NOT " + t.filter}
 	case isEquality(t.test) && l.kind == literalNumber && hasText && !t.confusesSpellings() && !c.excludes():

@@ -81,7 +81,8 @@ type sampledTerm struct {
 	resembles  func(text string) (nearValue, bool)
 	mismatches []*mismatch
 	parts      partOrder
-	typed      bool // see dependsOnType
+	lastDay    *lastDay // nil unless it is a range that ends on a date
+	typed      bool     // see dependsOnType
 	// comparable is set once a value had a type that fits the literal.
 	comparable bool
 	// otherSpelling is a text that equals a number although it is spelled differently, as "1.1" equals 1.10.
@@ -193,6 +194,7 @@ func newSampledCondition(written node, source *condition, at position) *sampledC
 	for _, test := range splitTest(positive) {
 		t := &sampledTerm{test: test, literals: testedLiterals(test)}
 		t.typed = t.dependsOnType()
+		t.lastDay = newLastDay(c.operand, test)
 		t.filter = string(test.append(nil, c.operand))
 		if c.isWholeBody() {
 			anyCase := looseBodyTest(test)
@@ -358,6 +360,7 @@ func (c *sampledCondition) observeElement(s *Scratch, d *datum) {
 	for _, t := range c.terms {
 		t.observeType(c, s, d)
 		t.observeParts(c, s, d)
+		t.observeLastDay(s, d)
 		unheld = unheld || !t.held
 	}
 	if !unheld || d.nested() {

@@ -476,7 +476,7 @@ func (m *mismatch) explain(c *sampledCondition, t *sampledTerm) string {
 	case numberAgainstTime:
 		return has + ", which is text and cannot be compared with a number."
 	case wholeDay:
-		return sought + " is midnight at the start of that day, and not the whole day."
+		return midnightHint(sought)
 	case patternOfTime:
 		return c.operand + " is a timestamp, and a pattern sees its number and not its date."
 	case wordAgainstOther:

@@ -122,6 +122,9 @@ func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm, none string) (f
 	if f, ok = c.judgeType(t); ok {
 		return f, true
 	}
+	if f, ok = c.judgeLastDay(t); ok {
+		return f, true
+	}
 
 	f = finding{in: c, term: t}
 	between, isBetween := t.test.(*betweenBounds)

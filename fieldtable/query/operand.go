@@ -59,6 +59,16 @@ func (o *Operand) Cell(m archive.Message, d *fieldtable.Dialect, s *Scratch) Cel
 	return c
 }
 
+// Elements returns the array or table of the cell that s has just read as a row shows it, such as [vip, eu]. It returns
+// the text of any other cell. The result is valid until s is used again.
+func (s *Scratch) Elements(c *Cell) []byte {
+	if !isContainer(&c.Value) || c.Removed {
+		return c.Text
+	}
+	s.text = s.appendOnOneLine(s.text[:0], c.Value)
+	return s.text
+}
+
 // keepCell leaves its result in the Scratch, because a closure would allocate for every cell.
 func keepCell(s *Scratch, d *datum) (more bool) {
 	s.cell = Cell{Set: true, Text: s.displayed(d), Removed: d.removed, Number: d.number()}

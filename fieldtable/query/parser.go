@@ -653,6 +653,7 @@ func (p *parser) condition(c *condition) (node, *Error) {
 		if err := p.advance(); err != nil {
 			return nil, err
 		}
+		p.joinEmptyArray()
 		if p.beginsExpression() {
 			right, err := p.sum(nil)
 			if err != nil {

@@ -228,7 +228,8 @@ func TestTypedMistakesWithoutACorrectionGetAHint(t *testing.T) {
 		"retries != three":                   "only a string can equal three",
 		"packed NOT CONTAINS zebrafish":      "only when it is unpacked",
 		"NOT search('ORD-104*')":             "Did you mean: NOT search(",
-		"length(tags) > 1":                   "EXISTS(tags[2])",
+		"length(retries) > 1":                "retries is none of them",
+		"owner.id IS NULL":                   "owner is a string",
 		"NOW() - created < 3600":             "created > (NOW() - 3600) * 1000",
 		"created + 3600 > NOW()":             "created > (NOW() - 3600) * 1000",
 		"version = 1.1":                      "Did you mean: version = '1.1'",
@@ -458,6 +459,13 @@ created >= 2026-12-02                 => sent >= 2026-12-02
 created < 1796169600                  => sent < 2026-12-02
 sent < 1796169600000                  => sent < 2026-12-02
 eta < 1796169600                      => sent < 2026-12-02
+sent <= 2026-12-02                    => sent < 2026-12-03
+due <= 2026-12-02                     => sent < 2026-12-03
+sent BETWEEN 2026-12-02 AND 2026-12-03 => sent > 2026-12-02 AND sent < 2026-12-04
+sent BETWEEN 2026-12-02 AND 2026-12-02 => sent > 2026-12-02 AND sent < 2026-12-03
+sent NOT BETWEEN 2026-12-02 AND 2026-12-03 => sent < 2026-12-02 OR sent > 2026-12-04
+instant(eta) <= 2026-12-02            => sent < 2026-12-03
+'2026-12-02' >= sent                  => sent < 2026-12-03
 sent != 2026-12-01                    => sent >= 2026-12-02
 eta != 2026-12-01                     => sent >= 2026-12-02
 $body.state != paid                   => $body.state = OPEN
@@ -543,6 +551,11 @@ urgent = True
 sent >= 2026-12-02
 sent > 1796169600
 sent = '2026-12-01 15:00:00 UTC'
+sent <= 2026-12-09
+sent <= '2026-12-02 00:00'
+sent BETWEEN 2026-12-02 AND 2026-12-05
+length(roles) = 0
+roles = []
 sent > NOW() - 3600
 created > 1796169600000
 created > UTC() - 3600000

@@ -104,6 +104,7 @@ func (t *messageTable) endWithBody(limit int) (names []string) {
 func (t *messageTable) namedCells(m archive.Message) (cells []query.Cell) {
 	for _, o := range t.answer.Columns {
 		c := o.Cell(m, t.answer.DialectOf(m), &t.scratch)
+		c.Text = t.scratch.Elements(&c)
 		text := string(c.Text[:min(len(c.Text), maxCellBytes)])
 		if len(c.Text) > maxCellBytes {
 			text += "…"
