@@ -52,10 +52,16 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 	case s.cfg.FirstFailures != "" && req.Source == "":
 		links.Source = s.cfg.FirstFailures
 		return links.Failures()
-	case s.cfg.OfDeadLetters && req.Source == "", req.View.Backlog().Failed:
+	case s.cfg.OfDeadLetters && req.Source == "", readsFailures(req.View):
 		return links.Failures()
 	}
 	return ""
+}
+
+// readsFailures is false for a file, which opens on its list.
+func readsFailures(v sources.View) bool {
+	backlog := v.Backlog()
+	return backlog.Failed && !backlog.Replayed
 }
 
 // pageAfterOpening returns the URL that shows a source that has just been opened. Normally its messages choose the

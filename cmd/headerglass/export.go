@@ -112,7 +112,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		if covered, err = c.read(ctx, std, c.contract, endless, a.Add); err != nil {
 			return err
 		}
-		covered = covered.WithTruncated(a.Truncated)
+		covered = a.Narrowed(covered)
 		if unsearched != nil {
 			*unsearched = covered.Remark()
 		}
@@ -152,7 +152,8 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		Sources: view.RecordedNames,
 	}
 	hints := view.Hints(ctx, q, sources.Outcome{Matched: over.Count > 0})
-	selected.Incomplete = view.CoverageOf(q).WithTruncated(limited).Remark()
+	untimed := view.Untimed(ctx, q).LeftOut
+	selected.Incomplete = view.CoverageOf(q).WithTruncated(limited).WithUntimed(untimed).Remark()
 	var covered sources.Coverage
 	if err := c.write(std, func(w io.Writer) error {
 		defer end() // the output may be one of the inputs, and Windows does not replace an open file
@@ -180,7 +181,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		if n < selected.Count {
 			return fmt.Errorf("%s could not be read", plural.Of(selected.Count-n, "message"))
 		}
-		covered = view.CoverageOf(q).WithTruncated(limited)
+		covered = view.CoverageOf(q).WithTruncated(limited).WithUntimed(untimed)
 		return file.Close()
 	}); err != nil {
 		return err

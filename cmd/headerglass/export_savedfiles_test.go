@@ -143,7 +143,8 @@ func TestDumpsOfOtherToolsAreReconstructed(t *testing.T) {
 			`"RoutingKey":"k","Body":"eyJuIjoxfQ=="}`,
 	} {
 		const want = `"exchange":"e","routing_key":"k","properties":{"message_id":"m"},"headers":{"retries":2,"tenant":"acme"},"failure":null,"body":{"n":1},"reconstructed":true}`
-		if got := asked(t, dump, "query", "-", "--q", "tenant = acme"); !strings.Contains(got, want) {
+		got := asked(t, dump, "query", "-", "--q", "tenant = acme")
+		if got = strings.Replace(got, `"trace":{"exchange_name":"e","routing_keys":["k"]},`, "", 1); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", tool, got)
 		}
 		for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {

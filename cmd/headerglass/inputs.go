@@ -115,7 +115,9 @@ func (f *inputFlags) redactedCopies(ctx context.Context, list []sources.Source, 
 			w.StartAt(m.Seq())
 			w.BeginRedacted(&d, m.Received(), m.Redactions())
 			w.Body(m.Body())
-			w.Commit()
+			if seq := w.Commit(); from.Archive.Origin().NoTime(seq) {
+				to.MarkNoTime(seq)
+			}
 			return nil
 		})
 		if err != nil {

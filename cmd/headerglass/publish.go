@@ -21,6 +21,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -42,7 +43,7 @@ type publishCmd struct {
 	Count           int           `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
 	Skip            int           `placeholder:"N"    help:"Leave out the first N messages, to continue a run that ended early. --count counts from there." default:"0" env:"-"`
 	Memory          byteSize      `placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})." default:"1GiB"`
-	Direction       string        `placeholder:"WHICH" help:"Which messages to take from a relay export or a packet capture, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
+	Direction       string        `placeholder:"WHICH" help:"Which messages to take from a relay export, a packet capture or a tracing log, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
 	Accept          []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the plan names: duplicates, bcc or redacted. Values that --redact has removed are sent as zeros and asterisks. Repeatable." env:"-"`
 	DryRun          bool          `                   help:"Print the plan, and change nothing."`
 	Yes             bool          `                   help:"Do not ask for confirmation. Required without a terminal."`
@@ -103,6 +104,25 @@ type parcel struct {
 	// A message whose body was redacted cannot be sent, so redacted is false for it.
 	redacted, bodyRedacted bool
 	reconstructed, edited  bool
+	wrapper                bool // of the firehose
+}
+
+func parcelOf(m archive.Message, file string, number int) parcel {
+	p := parcel{file: file, number: number, method: m.Method(), source: m.Origin().RecordedSource(m.Seq())}
+	if m.Logged() {
+		if isTracedPublication(m.RoutingKey()) { // Parquet has no method for it, and an export names the log as its source
+			p.method, p.source = wire.Publish, ""
+		}
+		m = m.Unwrapped()
+	}
+
+	p.Publication = broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()}
+	p.wrapper = m.Traced()
+	p.bodyRedacted = m.BodyRedacted()
+	p.redacted = m.Redacted() && !p.bodyRedacted
+	p.reconstructed = string(m.ConsumerTag()) == wire.ReconstructedTag
+	p.edited = string(m.ConsumerTag()) == capture.EditedTag
+	return p
 }
 
 func (p parcel) String() string {
@@ -295,27 +315,26 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.S
 	}
 	var parcels []parcel
 	var notes []string
+	var logged bool
 	for m := range file.Archive.Snapshot().Forward(0) {
 		if sources.IsCut(m) && m.BodySize() > uint64(max(c.Memory, 1)) {
 			notes = append(notes, fmt.Sprintf("a body of %s does not fit into --memory %s", plural.Of(m.BodySize(), "byte"), c.Memory))
 		}
-		parcels = append(parcels, parcel{
-			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
-			file:        name, number: len(parcels) + 1, method: m.Method(), source: m.Origin().RecordedSource(m.Seq()),
-			redacted: m.Redacted() && !m.BodyRedacted(), bodyRedacted: m.BodyRedacted(),
-			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag, edited: string(m.ConsumerTag()) == capture.EditedTag,
-		})
+		parcels = append(parcels, parcelOf(m, name, len(parcels)+1))
+		logged = logged || m.Logged()
 	}
 	c.emptySources = append(c.emptySources, file.Archive.Origin().EmptySources()...)
 	notes = slices.Concat(notes, file.Report.Notes(), file.Report.Changes())
-	if file.Format == capture.Parquet {
+	if logged {
+		notes = append(notes, "a tracing log does not say whether max_payload_bytes has cut its bodies")
+	} else if file.Format == capture.Parquet {
 		notes = append(notes, repeatsWithoutDirection(parcels)...)
 	}
 	parcels, leftOut := oneDirection(parcels, c.Direction)
 	if len(parcels) == 0 {
 		return nil, nil, usageError{fmt.Sprintf("%s contains no %s messages; remove --direction", name, c.Direction)}
 	}
-	notes = append(notes, leftOut...)
+	notes = slices.Concat(notes, leftOut, firehoseNotes(parcels))
 	for i, note := range notes {
 		notes[i] = name + ": " + note + "."
 	}

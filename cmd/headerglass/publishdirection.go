@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 
@@ -37,6 +38,34 @@ func oneDirection(all []parcel, direction string) (kept []parcel, notes []string
 		}
 	}
 	return kept, notes
+}
+
+func isTracedPublication(wrapperKey []byte) bool {
+	return bytes.HasPrefix(wrapperKey, []byte("publish."))
+}
+
+// firehoseNotes warn that a saved firehose is sent as it was saved, which is right only for a consumer of traces.
+func firehoseNotes(parcels []parcel) []string {
+	var wrappers, publications int
+	for _, p := range parcels {
+		if p.wrapper {
+			wrappers++
+		}
+		if p.wrapper && isTracedPublication(p.RoutingKey) {
+			publications++
+		}
+	}
+	if wrappers == 0 {
+		return nil
+	}
+
+	return []string{fmt.Sprintf("%s of RabbitMQ's firehose, for %s and %s. Wrappers are sent, and not the messages in them: "+
+		"consumers get the firehose's routing keys and headers, and each body once for every time that it was traced",
+		plural.Of(wrappers, "wrapper"), plural.Of(publications, "publication"), deliveries(wrappers-publications))}
+}
+
+func deliveries(n int) string {
+	return fmt.Sprintf("%d %s", n, plural.Verb(n, "delivery", "deliveries"))
 }
 
 // repeatsWithoutDirection warns of messages that may be one message twice, in a Parquet file that

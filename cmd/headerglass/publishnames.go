@@ -53,6 +53,9 @@ func (names recordedNames) exchangeNotes() []string {
 // sources that the files record without messages. exists reports whether the broker is known to have a queue.
 func recordedFor(queue string, all []parcel, empty []string, exists func(queue string) bool) (taken []parcel, notes []string, err error) {
 	names := recordedNamesOf(all)
+	if len(names) == 0 { // as for the publications of a tracing log, whose deliveries name queues
+		return all, nil, nil
+	}
 	for _, name := range empty {
 		names[name] += 0 // another file may have messages of it
 	}
@@ -61,6 +64,9 @@ func recordedFor(queue string, all []parcel, empty []string, exists func(queue s
 	}
 
 	name := sources.Name(queue)
+	if names[queue] > 0 { // a tracing log records the queue's own name
+		name = queue
+	}
 	if why := names.doubt(queue, name, exists); why != "" {
 		return nil, nil, usageError{fmt.Sprintf("nothing was published: %s\n%s\n"+
 			"To choose a name yourself, publish the result of: headerglass export FILE -q '$queue = \"NAME\"' --out one.jsonl",
@@ -103,7 +109,7 @@ func (names recordedNames) doubt(queue, name string, exists func(queue string) b
 func (names recordedNames) include(queue string) bool {
 	name := sources.Name(queue)
 	hashed := regexp.MustCompile("^" + hashedName(name) + "$")
-	return names[name] > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(names)), hashed.MatchString)
+	return names[name] > 0 || names[queue] > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(names)), hashed.MatchString)
 }
 
 // suffixedNames matches what a source is called if its name is taken. A command appends a number, and an explorer a hash.

@@ -291,7 +291,7 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 			advice[covered.Why] = "the explorer may not have found every queue; its page says why"
 		}
 	}
-	err := incomplete(ctx, stderr, covered.WithTruncated(a.Truncated), advice)
+	err := incomplete(ctx, stderr, a.Narrowed(covered), advice)
 	if a.Bounded {
 		_, _ = fmt.Fprintln(stderr, "headerglass: incomplete: there are too many distinct values, so rare ones are not listed; narrow it with -q")
 		return exitCode(exitIncomplete)

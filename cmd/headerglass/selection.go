@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -27,7 +28,8 @@ type rangeFlags struct {
 
 // text returns the selection for compileFlags.
 func (f *selectionFlags) text(within rangeFlags) sources.QueryText {
-	text := sources.QueryText{Filter: f.Q, Dialect: f.Dialect, From: within.From.at, To: within.To.at}
+	now := time.Now()
+	text := sources.QueryText{Filter: f.Q, Dialect: f.Dialect, From: within.From.resolve(now), To: within.To.resolve(now)}
 	if !text.From.IsZero() || !text.To.IsZero() {
 		text.Clock = "$time"
 	}
@@ -66,24 +68,41 @@ func printHints(stderr io.Writer, hints []string, empty bool) {
 }
 
 // moment is a flag value such as 2026-12-25T14:05:00Z, "2026-12-25 14:05" in local time, or an age.
-type moment struct{ at time.Time }
+type moment struct {
+	at  time.Time
+	ago *time.Duration // nil unless it is an age
+}
 
-// UnmarshalText reads a time, or an age that is counted back from now.
+// UnmarshalText reads a time or an age.
 func (m *moment) UnmarshalText(text []byte) error {
 	var ago age
 	if ago.UnmarshalText(text) == nil {
-		m.at = time.Now().Add(-time.Duration(ago))
+		*m = moment{ago: new(time.Duration(ago))}
 		return nil
 	}
-	var ok bool
-	if m.at, ok = spelled.Time(string(text), time.Local); ok {
+	if at, ok := spelled.Moment(string(text), time.Local); ok {
+		*m = moment{at: at}
 		return nil
 	}
-	return fmt.Errorf("%q is not a valid time: use a value such as '2026-12-25 14:05', 15m or 7d", text)
+
+	why := cmp.Or(spelled.Impossible(string(text)), "use a value such as '2026-12-25 14:05', 15m or 7d")
+	return fmt.Errorf("%q is not a valid time: %s", text, why)
+}
+
+// resolve counts an age back from now. The result is zero if the flag is not set.
+func (m *moment) resolve(now time.Time) time.Time {
+	if m.ago != nil {
+		return now.Add(-*m.ago)
+	}
+	return m.at
 }
 
 // compileFlags compiles a query, and words its error as that of a flag.
 func compileFlags(std stdio, text sources.QueryText) (sources.Query, error) {
+	if why := spelled.EmptyRange(text.From, text.To, time.Local); why != "" {
+		return sources.Query{}, usageError{"--from and --to: " + why}
+	}
+
 	q, err := text.Compile()
 	q.Unattended = !isTerminal(std.err)
 	invalid, ok := errors.AsType[*sources.QueryError](err)

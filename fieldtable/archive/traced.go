@@ -10,13 +10,27 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// RabbitMQ's firehose publishes a copy of each message to this exchange. The copy has the body of the
+// TraceExchange is where RabbitMQ's firehose publishes a copy of each message. The copy has the body of the
 // original, and its properties and headers as a nested table. The archive stores that wrapper byte for
 // byte, and rebuilds the original when it is read.
-const traceExchange = "amq.rabbitmq.trace"
+const TraceExchange = "amq.rabbitmq.trace"
+
+// LoggedMark is the field among a wrapper's nested properties that says that the wrapper was rebuilt from a line of
+// the tracing plugin's log. Exports store it.
+const LoggedMark = "headerglass_logged"
 
 // Traced reports whether m is a wrapper of RabbitMQ's firehose.
 func (m *Message) Traced() bool { return m.rec != nil && m.rec[recFlags]&recordTraced != 0 }
+
+// Logged reports whether m is a wrapper that stands for a line of a tracing log, and was never a message itself.
+func (m *Message) Logged() bool {
+	if !m.Traced() {
+		return false
+	}
+	encoded, _ := m.HeaderTable()
+	properties, _ := lookup(fieldtable.View(encoded, fieldtable.Lenient()), "properties").Table()
+	return !lookup(properties, LoggedMark).IsZero()
+}
 
 // Unwrapped returns the message that a wrapper of the firehose contains, and any other message as it is.
 func (m Message) Unwrapped() Message {
@@ -35,7 +49,7 @@ func (m *Message) TimestampCut() bool {
 		return false
 	}
 	encoded, _, removed := m.Property(wire.FlagOf("timestamp"))
-	if len(encoded) != 8 || removed {
+	if len(encoded) != 8 || removed || string(m.ConsumerTag()) == wire.ReconstructedTag { // a log has all 64 bits
 		return false
 	}
 

@@ -146,7 +146,7 @@ func (w *Writer) begin(d *wire.Delivery, received time.Time, removed []Span) {
 	}
 	fixed += len(header)
 	placed, table, tableSize := false, 0, 0
-	traced := !cut && string(exchange) == traceExchange
+	traced := !cut && string(exchange) == TraceExchange
 	if !redacted {
 		table, tableSize = w.read(header)
 		places := placesSize(w.shape.fields)

@@ -79,6 +79,18 @@ func partByTime(g archive.Segment, matches, timed []int32) (_ []int32, omitted N
 
 func seqAt(g archive.Segment, i int) uint64 { return g.First() + uint64(max(i, 0)) }
 
+// MarkUnlessTimed is given a message whose time of receipt says nothing about it. It calls
+// [archive.Archive.MarkNoTime] unless the message records a time itself, and reports whether it has.
+func (s *Scratch) MarkUnlessTimed(a *archive.Archive, seq uint64, d *fieldtable.Dialect) bool {
+	m, err := a.Snapshot().Get(seq)
+	if err != nil || s.RecordsTime(m, d) {
+		return false
+	}
+
+	a.MarkNoTime(seq)
+	return true
+}
+
 // RecordsTime reports whether m says when it failed or was sent. Otherwise its $time is the time of its receipt.
 func (s *Scratch) RecordsTime(m archive.Message, d *fieldtable.Dialect) bool {
 	s.message = m

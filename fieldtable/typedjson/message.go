@@ -46,6 +46,9 @@ func (out *stream) message(dst []byte, m archive.Message, d *fieldtable.Dialect)
 	dst = strconv.AppendUint(AppendMember(dst, "seq"), m.Seq(), 10)
 	dst = AppendSource(dst, m)
 	dst = AppendTime(AppendMember(dst, "received"), m.Received())
+	if m.Origin().NoTime(m.Seq()) {
+		dst = append(AppendMember(dst, "no_time"), "true"...)
+	}
 	dst = strconv.AppendUint(AppendMember(dst, "delivery_tag"), m.DeliveryTag(), 10)
 	if method := m.Method(); method != wire.Deliver {
 		dst = AppendString(AppendMember(dst, "method"), method.String())

@@ -13,7 +13,8 @@ import (
 // headers, is not looked at.
 type Message struct {
 	Received    time.Time `json:"received"`
-	Method      string    `json:"method"` // empty: deliver
+	NoTime      bool      `json:"no_time,omitempty"` // see archive.Archive.MarkNoTime
+	Method      string    `json:"method"`            // empty: deliver
 	DeliveryTag uint64    `json:"delivery_tag"`
 	Redelivered bool      `json:"redelivered"`
 	ConsumerTag Octets    `json:"consumer_tag"`

@@ -499,11 +499,7 @@ func readStart(s *State, v string) bool {
 }
 
 func readMoment(t *time.Time, v string, zone *time.Location) bool {
-	v = strings.TrimSpace(v)
-	read, ok := spelled.Time(v, zone)
-	if !ok {
-		read, ok = unixTime(v)
-	}
+	read, ok := spelled.Moment(v, zone)
 	if ok {
 		*t = read.UTC()
 	}

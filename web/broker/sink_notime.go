@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"encoding/binary"
 	"log/slog"
 	"time"
 
@@ -10,13 +9,8 @@ import (
 	"github.com/headerglass/headerglass/web/history"
 )
 
-const (
-	// noTimeState is the state of a history that lists its messages without a time. It has two uvarints for each
-	// run of them: the distance from the end of the run before, and the length.
-	noTimeState = "no-time"
-	// saveNoTimeEvery spares a scan two more syncs for each batch.
-	saveNoTimeEvery = time.Second
-)
+// saveNoTimeEvery spares a scan two more syncs for each batch.
+const saveNoTimeEvery = time.Second
 
 // noTimeMarker marks the messages that were waiting and record no time. It belongs to the goroutine that stores.
 //
@@ -33,9 +27,7 @@ type noTimeMarker struct {
 
 // mark is given a stored message that was waiting.
 func (n *noTimeMarker) mark(seq uint64) {
-	m, err := n.archive.Snapshot().Get(seq)
-	if err == nil && !n.scratch.RecordsTime(m, n.archive.Dialect()) {
-		n.archive.MarkNoTime(seq)
+	if n.scratch.MarkUnlessTimed(n.archive, seq, n.archive.Dialect()) {
 		n.unsaved = true
 	}
 }
@@ -48,53 +40,13 @@ func (n *noTimeMarker) save(final bool) {
 
 	n.unsaved = false
 	n.savedAt = time.Now()
-	if err := n.history.SaveState(noTimeState, n.encode()); err != nil {
+	if err := n.history.SaveNoTime(n.archive); err != nil {
 		n.log.Warn("after a restart, messages without a time will have the time of reading", "error", err)
 	}
 }
 
-func (n *noTimeMarker) encode() (runs []byte) {
-	origin := n.archive.Origin()
-	var end uint64
-	for seq := n.archive.Snapshot().First(); seq <= origin.LastNoTime(); seq++ {
-		start := seq
-		for origin.NoTime(seq) {
-			seq++
-		}
-		if seq > start {
-			runs = binary.AppendUvarint(runs, start-end)
-			runs = binary.AppendUvarint(runs, seq-start)
-			end = seq
-		}
-	}
-	return runs
-}
-
 // restore marks the messages of a history that has just been loaded.
 func (n *noTimeMarker) restore() {
-	runs, err := n.history.State(noTimeState)
-	if err != nil {
-		n.log.Warn("messages without a time have the time of reading", "error", err)
-	}
-
-	stored := n.archive.Snapshot()
-	limit := stored.Last() + 1
-	var end uint64
-	for len(runs) > 0 && !n.unsaved {
-		distance, i := binary.Uvarint(runs)
-		length, j := binary.Uvarint(runs[max(i, 0):])
-		if i <= 0 || j <= 0 {
-			return
-		}
-		runs = runs[i+j:]
-
-		// A history that has lost its end gives those numbers to other messages, so their marks must go.
-		n.unsaved = distance > limit-end || length > limit-end-distance
-		start := end + min(distance, limit-end)
-		end = start + min(length, limit-start)
-		for seq := max(start, stored.First()); seq < end; seq++ {
-			n.archive.MarkNoTime(seq)
-		}
-	}
+	n.unsaved = n.history.LoadNoTime(n.archive, n.log)
 	n.save(true)
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
@@ -13,6 +14,9 @@ const (
 	overwrittenComment = "; some of its values were overwritten before it was stored"
 	marksComment       = "headerglass redacted: "
 	sourceComment      = "headerglass source: "
+	noTimeComment      = "headerglass: no time"
+	// reconstructedComment stands in for the consumer tag, which only basic.deliver has.
+	reconstructedComment = wire.ReconstructedTag
 	// emptySourceComment is on the last packet, once for each name.
 	emptySourceComment = "headerglass empty source: "
 
@@ -53,9 +57,13 @@ func (r *recorder) noteSources(comments []string) {
 	var empty []string
 	for _, c := range comments {
 		if strings.HasPrefix(c, messageComment) {
-			r.nextSource = ""
+			r.next = recorded{}
+		} else if c == noTimeComment {
+			r.next.noTime = true
+		} else if c == reconstructedComment {
+			r.next.reconstructed = true
 		} else if name, ok := strings.CutPrefix(c, sourceComment); ok {
-			r.nextSource = recordedSource(name)
+			r.next.source = recordedSource(name)
 		} else if name, ok := strings.CutPrefix(c, emptySourceComment); ok {
 			empty = append(empty, name)
 		}

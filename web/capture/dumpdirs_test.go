@@ -66,7 +66,7 @@ func FuzzDumps(f *testing.F) {
 			_, _ = file.Read(t.Context(), Config{Archive: a})
 		}
 		if m, err := describeDumpQueue(text); err == nil {
-			_ = (&streams{recorder: recorder{writer: a.Writer()}}).reconstruct(m)
+			_ = (&streams{recorder: recorder{archive: a, writer: a.Writer()}}).reconstruct(m)
 			if again, _ := describeDumpQueue(append(text[:len(text):len(text)], "\r\n"...)); bytes.HasPrefix(text, []byte("{")) && !reflect.DeepEqual(m, again) {
 				t.Errorf("a line end changes %+v to %+v", m, again)
 			}

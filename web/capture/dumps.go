@@ -44,6 +44,7 @@ type dumped struct {
 	received             time.Time // zero: unknown
 	timestamp            uint64    // the property, once normalize has read it
 	warnings             []string
+	trace                *traceRecord // nil unless it is from a tracing log
 }
 
 // decodeJSON reads one value as an editor may have saved it, and rounds no number.
@@ -84,6 +85,9 @@ func parseDump(text []byte, long longBodies) (m dumped, ok bool, err error) {
 	}
 	m.warnings = unknownProperties(m.properties)
 	m.takeReceived(d.RabtapReceived)
+	if m.trace = traceRecordOf(members, d.RoutingKeys); m.trace != nil {
+		m.takeTraceTime(members["timestamp"])
+	}
 	restoreValues(m.properties["headers"])
 
 	var body fileBody
@@ -139,7 +143,7 @@ func hasPayload(members map[string]any) bool {
 
 // reconstruct encodes the properties of m and records it.
 func (s *streams) reconstruct(m dumped) error {
-	m.normalizeReceived()
+	about := recorded{noTime: !m.normalizeReceived()}
 	if err := m.normalize(); err != nil {
 		return err
 	}
@@ -157,13 +161,23 @@ func (s *streams) reconstruct(m dumped) error {
 	}
 
 	size := max(m.size, kept)
-	header := wire.AppendContentHeaderPayload(nil, size, m.encodeProperties()...)
-	if len(header) > maxFrame {
+	d := wire.Delivery{
+		ConsumerTag: []byte(wire.ReconstructedTag), Redelivered: m.redelivered, Exchange: []byte(m.exchange),
+		RoutingKey: []byte(m.routingKey), BodySize: size,
+	}
+	if m.trace == nil {
+		d.Header = wire.AppendContentHeaderPayload(nil, size, m.encodeProperties()...)
+	} else {
+		m.trace.wrap(&d, m.encodeProperties())
+		about.source = recordedSource(m.trace.queue())
+	}
+	if len(d.Header) > maxFrame {
 		return errHeader
 	}
-	s.record(&wire.Delivery{
-		ConsumerTag: []byte(wire.ReconstructedTag), Redelivered: m.redelivered, Exchange: []byte(m.exchange),
-		RoutingKey: []byte(m.routingKey), Header: header, BodySize: size,
-	}, m.received, m.body, nil)
+
+	s.record(about, &d, m.received, m.body, nil)
+	if m.trace != nil {
+		s.countMethod(d.Method)
+	}
 	return nil
 }

@@ -114,7 +114,7 @@ func parseTime(text string) (time.Time, bool) {
 	return spelled.Time(text, time.UTC)
 }
 
-// takeReceived reads the time at which rabtap received the message.
+// takeReceived reads the time at which the other tool received the message.
 func (m *dumped) takeReceived(value any) {
 	if isUnset(value) {
 		return
@@ -128,13 +128,14 @@ func (m *dumped) takeReceived(value any) {
 }
 
 // normalizeReceived replaces a time of receipt that is unknown, or that an archive cannot keep, with the present.
-func (m *dumped) normalizeReceived() {
+func (m *dumped) normalizeReceived() (known bool) {
 	if checkReceived(m.received) == nil {
-		return
+		return true
 	}
 
 	if !m.received.IsZero() {
 		m.warnings = append(m.warnings, warnReceived)
 	}
 	m.received = time.Now()
+	return false
 }

@@ -157,10 +157,8 @@ func (f *File) recognize(r io.Reader) error {
 		return ErrEmpty
 	}
 	f.in, f.format = in, formatOf(head)
-	if f.format == 0 && isOwnCSV(head) {
-		return outputError("CSV")
-	} else if f.format == 0 {
-		return ErrFormat
+	if f.format == 0 {
+		return whyUnknown(in, head)
 	}
 	return nil
 }
@@ -224,7 +222,7 @@ type Series struct {
 func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 	keep := retentionOf(cfg)
 	s := streams{
-		recorder{writer: cfg.Archive.Writer()},
+		recorder{archive: cfg.Archive, writer: cfg.Archive.Writer()},
 		keeping{bodyLimit: max(cfg.BodyLimit, 0), most: keep.keptOfStreams(), retention: keep},
 	}
 	if cfg.MustFit {

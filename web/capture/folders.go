@@ -169,7 +169,7 @@ func (s *streams) folder(d *folder, left *int64) error {
 	if err := checkAddress(delivery.Exchange, delivery.RoutingKey); err != nil {
 		return &Error{Entry: d.message.name, Err: err}
 	}
-	s.recordFrom(e.Source, &delivery, e.Received, e.Body, removed)
+	s.record(recorded{source: e.Source, noTime: e.NoTime}, &delivery, e.Received, e.Body, removed)
 	return nil
 }
 

@@ -135,7 +135,7 @@ func (s *streams) line(text []byte, long longBodies) error {
 		return err
 	}
 	s.writer.AddEmptySources(e.Empty)
-	s.recordFrom(e.Source, &d, e.Received, e.Body, removed)
+	s.record(recorded{source: e.Source, noTime: e.NoTime}, &d, e.Received, e.Body, removed)
 	return nil
 }
 

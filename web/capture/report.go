@@ -7,13 +7,14 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // Report counts what a file gave.
 type Report struct {
 	Messages uint64 // put into the archive
-	// Of these, in captures: by the method that the content came with.
+	// Of these, in captures and tracing logs: by the method that the content came with.
 	Published, Returned, Delivered, Fetched uint64
 	// Incomplete of the messages of a capture have less of their body there than was sent.
 	Incomplete uint64
@@ -126,21 +127,29 @@ func (r Report) Notes() []string {
 type recorder struct {
 	writer *archive.Writer
 	stored func() // if set, it is called after each message
-	// nextSource is what a comment of a capture records for the message being read.
-	nextSource recordedSource
+	// next is what the comments of a capture record for the message being read.
+	next    recorded
+	archive *archive.Archive
+	scratch query.Scratch
 	Report
 }
 
-func (r *recorder) record(d *wire.Delivery, received time.Time, body []byte, removed []archive.Span) {
-	r.recordFrom("", d, received, body, removed)
+// recorded is what a file says of a message beside its delivery.
+type recorded struct {
+	source recordedSource
+	// noTime says that the time of receipt is only that of a reading.
+	noTime bool
+	// reconstructed is set by a capture's comment.
+	reconstructed bool
 }
 
-// recordFrom is record for a message whose file names its source.
-func (r *recorder) recordFrom(source recordedSource, d *wire.Delivery, received time.Time, body []byte, removed []archive.Span) {
-	r.writer.SetRecordedSource(string(source))
+func (r *recorder) record(about recorded, d *wire.Delivery, received time.Time, body []byte, removed []archive.Span) {
+	r.writer.SetRecordedSource(string(about.source))
 	r.writer.BeginRedacted(d, received, removed)
 	r.writer.Body(body)
-	r.writer.Commit()
+	if seq := r.writer.Commit(); about.noTime {
+		r.scratch.MarkUnlessTimed(r.archive, seq, r.archive.Dialect())
+	}
 	r.Messages++
 	if r.stored != nil {
 		r.stored()
@@ -152,19 +161,26 @@ func (r *recorder) Method(uint16, uint16, uint16, []byte) {}
 
 // Content takes a message of a capture.
 func (r *recorder) Content(c Content) {
-	r.recordFrom(r.nextSource, &c.Delivery, c.Received, c.Body, c.marks.Spans(c.Delivery.Header))
-	r.nextSource = ""
-	switch c.Method {
-	case wire.MethodBasicPublish:
-		r.Published++
-	case wire.MethodBasicReturn:
-		r.Returned++
-	case wire.MethodBasicDeliver:
-		r.Delivered++
-	case wire.MethodBasicGetOk:
-		r.Fetched++
+	if r.next.reconstructed {
+		c.Delivery.ConsumerTag = []byte(wire.ReconstructedTag)
 	}
+	r.record(r.next, &c.Delivery, c.Received, c.Body, c.marks.Spans(c.Delivery.Header))
+	r.next = recorded{}
+	r.countMethod(c.Delivery.Method)
 	if !c.Whole {
 		r.Incomplete++
+	}
+}
+
+func (r *Report) countMethod(method wire.Method) {
+	switch method {
+	case wire.Publish:
+		r.Published++
+	case wire.Return:
+		r.Returned++
+	case wire.Deliver:
+		r.Delivered++
+	case wire.GetOk:
+		r.Fetched++
 	}
 }

@@ -101,6 +101,12 @@ func (w *Writer) Write(m archive.Message) error {
 	if origin := m.Origin(); origin != nil && origin.Source != "" {
 		comments = append(comments, sourceComment+origin.Source)
 	}
+	if m.Method() != wire.Deliver && string(m.ConsumerTag()) == wire.ReconstructedTag {
+		comments = append(comments, reconstructedComment)
+	}
+	if m.Origin().NoTime(m.Seq()) {
+		comments = append(comments, noTimeComment)
+	}
 	if err := w.send(from, to, w.frames, comments...); err != nil {
 		return err
 	}

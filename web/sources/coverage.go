@@ -27,6 +27,8 @@ const (
 
 	// ShortBody is for an answer that needs more of some bodies than is stored or decompressed.
 	ShortBody Shortfall = "truncated"
+	// ShortUntimed is for a time range that leaves out messages because they have no time.
+	ShortUntimed Shortfall = "untimed"
 )
 
 // Coverage says how much of its sources an answer is about.
@@ -58,9 +60,14 @@ func (c *Coverage) TimedOut(searched uint64) {
 }
 
 // WithTruncated returns the coverage of an answer that leaves out so many messages for the reason ShortBody.
-func (c Coverage) WithTruncated(messages uint64) Coverage {
+func (c Coverage) WithTruncated(messages uint64) Coverage { return c.without(messages, ShortBody) }
+
+// WithUntimed is WithTruncated for the reason ShortUntimed.
+func (c Coverage) WithUntimed(messages uint64) Coverage { return c.without(messages, ShortUntimed) }
+
+func (c Coverage) without(messages uint64, why Shortfall) Coverage {
 	if messages > 0 && c.Why == "" {
-		c.Why = ShortBody
+		c.Why = why
 		c.Searched -= min(c.Searched, messages)
 	}
 	return c

@@ -61,6 +61,7 @@ type Hinter struct {
 	sampled  int
 	scratch  query.Scratch
 
+	untimed       Untimed
 	truncated     uint64
 	moreTruncated bool // counting them has timed out
 }
@@ -81,6 +82,7 @@ func NewHinter(q Query) *Hinter {
 	h.keys = filter.Keys()
 	h.probes = filter.TimesAsText()
 	h.evidence.Values = filter.NewValueSample()
+	h.evidence.Values.UseSourceNames(Name)
 	for _, path := range q.named {
 		h.addPath(path, false)
 	}
@@ -118,6 +120,10 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 	if h.filter == nil {
 		return
 	}
+
+	untimed := v.Untimed(ctx, h.query)
+	h.untimed.Included += untimed.Included
+	h.untimed.LeftOut += untimed.LeftOut
 
 	ctx, cancel := context.WithTimeout(ctx, v.Budget())
 	defer cancel()
@@ -172,6 +178,9 @@ func (h *Hinter) AddMessage(m archive.Message) {
 	h.evidence.Values.Add(m, dialect)
 	h.probeTimes(func(probe *query.Filter) bool { return probe.Match(m, dialect, &h.scratch) == query.Yes })
 }
+
+// UntimedLeftOut sums up [Untimed.LeftOut] of the views that were added.
+func (h *Hinter) UntimedLeftOut() uint64 { return h.untimed.LeftOut }
 
 // StopShort says that the source has more messages than were added.
 func (h *Hinter) StopShort() { h.evidence.Partial = true }
@@ -259,7 +268,7 @@ func (h *Hinter) hints(everyName bool) Hints {
 	}
 
 	e := h.collected(everyName)
-	hints := h.filter.NearMisses(e)
+	hints := append(h.untimed.hints(), h.filter.NearMisses(e)...)
 	for i := range hints {
 		hints[i].Readings = slices.DeleteFunc(hints[i].Readings, func(filter string) bool { return len(filter) > longestSuggestion })
 	}

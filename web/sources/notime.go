@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
@@ -46,4 +47,38 @@ func (v View) CountNoTime(ctx context.Context, q Query, condition string, limit 
 	}
 	n, _, err := v.Count(ctx, q, limit)
 	return n, err
+}
+
+// Untimed counts the matches of a filter that have no time. A range on $time places them by when they were read.
+type Untimed struct{ Included, LeftOut uint64 }
+
+// Untimed is zero unless q has a range on $time. It counts for at most the time of one page.
+func (v View) Untimed(ctx context.Context, q Query) Untimed {
+	if q.ranged == "" || !v.HasNoTime() {
+		return Untimed{}
+	}
+
+	var err error
+	if q.Filter, err = query.Compile(q.unranged); err != nil {
+		return Untimed{}
+	}
+
+	// What was counted before an error is still a lower bound.
+	included, _ := v.CountNoTime(ctx, q, q.ranged, v.Budget())
+	leftOut, _ := v.CountNoTime(ctx, q, "NOT ("+q.ranged+")", v.Budget())
+	return Untimed{included.Matched, leftOut.Matched}
+}
+
+func (u Untimed) hints() (hints Hints) {
+	say := func(n uint64, one, many string) {
+		if n > 0 {
+			hints = append(hints, query.Note{Text: plural.Of(n, "message") + plural.Verb(n, one, many)})
+		}
+	}
+
+	say(u.LeftOut, " has no time, so the time range leaves it out. Without a range, "+query.WithoutTime+" selects it.",
+		" have no time, so the time range leaves them out. Without a range, "+query.WithoutTime+" selects them.")
+	say(u.Included, " has no time, and is in the time range only by when it was read. "+query.WithTime+" leaves it out.",
+		" have no time, and are in the time range only by when they were read. "+query.WithTime+" leaves them out.")
+	return hints
 }

@@ -53,6 +53,8 @@ type Query struct {
 	Unattended bool
 
 	written string // the filter as the user wrote it
+	// unranged is the filter without a range on $time, and ranged that range. Both are empty if there is none.
+	unranged, ranged string
 	// named are the paths that the user wrote outside the filter, and counted the one whose values are the answer.
 	named   []*query.Operand
 	counted *query.Operand
@@ -181,6 +183,9 @@ func (t QueryText) Compile() (q Query, err error) {
 		}
 		if !t.From.IsZero() || !t.To.IsZero() {
 			q.named = append(q.named, q.Clock)
+		}
+		if t.Clock == "$time" {
+			q.unranged, q.ranged = t.Filter, QueryText{From: t.From, To: t.To, Clock: t.Clock}.filterWithRange()
 		}
 	}
 	return q, nil

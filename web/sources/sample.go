@@ -9,19 +9,25 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// Backlog describes peeked queues, judging by a sample of their messages.
+// Backlog describes peeked queues and files, judging by a sample of their messages.
 type Backlog struct {
 	// Failed says that most messages record a failure, and Old that most of those that have a time had been waiting
 	// when they were read.
 	Failed, Old bool
+	// Replayed says that some of the messages are from a file or a history.
+	Replayed bool
 	// Columns tell the causes and ids of failed messages.
 	Columns []string
 }
 
-// Backlog returns the zero value unless every source of v peeks.
+// Backlog returns the zero value unless every source of v peeks or is replayed.
 func (v View) Backlog() (b Backlog) {
-	if slices.ContainsFunc(v.members, func(m *member) bool { return m.Status().Mode != source.Peek }) {
-		return b
+	for _, m := range v.members {
+		mode := m.Status().Mode
+		if mode != source.Peek && mode != source.Replay {
+			return Backlog{}
+		}
+		b.Replayed = b.Replayed || mode == source.Replay
 	}
 	const waiting = 10 * time.Minute // more than clocks differ by
 	names := []string{"$failure.reason", "$failure.queue", "$failure.message", "$message_id", "$correlation_id", "$time"}

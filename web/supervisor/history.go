@@ -61,6 +61,7 @@ func (m *member) openStored() error {
 	if _, err := m.history.Load(m.Archive, 0); err != nil {
 		return err
 	}
+	m.history.LoadNoTime(m.Archive, m.log)
 	opened := time.Now()
 	m.read = func(ctx context.Context) error {
 		<-ctx.Done()

@@ -100,10 +100,9 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	hints := req.View.Hints(r.Context(), req.Query, sources.Outcome{Matched: found.Matched > 0})
 	return Write(w, &failureGroups{
 		groups, found.Matched, found.Failed, found.Other, found.Truncated, found.Unrecorded,
-		newCoverage(found.Coverage), found.Explained, hinted{hints.String()},
+		newCoverage(found.Coverage), found.Explained, hintFor(r, &req, found.Matched, found.Undecided),
 	})
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/sources"
@@ -159,15 +160,15 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 			// Every link of the page would carry it.
 			what = "has more than " + strconv.Itoa(most) + " bytes; the name of one header has at most 255."
 		case slices.Contains([]string{"from", "to", "last", "since"}, bad[0]):
-			what = "is not valid. A time of day needs its date, as in 2026-03-31 14:30."
+			what = whyNoTime(value)
 		}
 		return address.State{}, Invalid(bad[0], "The parameter "+bad[0]+" "+what)
 	}
 	if q.Ago > 0 {
 		q.From, q.Ago = p.Now().Add(-q.Ago).Truncate(time.Second), 0
-		if !q.From.Before(q.To) {
-			q.To = time.Time{} // of the range before
-		}
+	}
+	if why := spelled.EmptyRange(q.From, q.To, q.Location()); why != "" {
+		return address.State{}, Invalid("to", strings.ToUpper(why[:1])+why[1:]+".")
 	}
 	if q.Key != "" && q.Q == "" {
 		var ok bool
@@ -192,6 +193,17 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 		q.Oldest = q.After == ""
 	}
 	return q.Keyed(), nil
+}
+
+// whyNoTime goes on from the name of a parameter.
+func whyNoTime(value string) string {
+	if why := spelled.Impossible(value); why != "" {
+		return "is not valid: " + why + "."
+	}
+	if _, isTimeOfDay := spelled.Time("2026-03-31 "+strings.TrimSpace(value), time.UTC); isTimeOfDay {
+		return "is not valid. A time of day needs its date, as in 2026-03-31 14:30."
+	}
+	return "is not valid. Write a time with its date, as in 2026-03-31 14:30."
 }
 
 // compile sets Query and FilterErr from State.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
@@ -72,6 +73,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	}
 	b.dialect = func() *fieldtable.Dialect { return sources.DialectAt(consumer.Status().Product) }
 	b.peeks = func() bool { return cfg.Mode == source.Peek && !consumer.Status().Browsing }
+	b.waited = func() bool { return !r.Follow && consumer.Status().Mode == source.Peek }
 	ended := make(chan error, 1)
 	go func() { ended <- consumer.Run(running) }()
 	err = r.await(consumer, b, ended)
@@ -146,6 +148,7 @@ func atEnd(s source.Status, quiet time.Duration) bool {
 type batcher struct {
 	dialect  func() *fieldtable.Dialect
 	peeks    func() bool // messages are held, and will be requeued
+	waited   func() bool // messages were in their queue before the reading began
 	visit    func(sources.View) error
 	stop     func()
 	chunks   atomic.Uint64 // of bodies, which show progress within a large message
@@ -220,6 +223,9 @@ func (b *batcher) flushIfIdle() {
 func (b *batcher) flushLocked() {
 	v, ok, err := b.batch.Take(b.dialect())
 	if b.err = cmp.Or(b.err, err); ok && b.err == nil {
+		if b.waited() {
+			markNoTime(v)
+		}
 		b.err = b.visit(v)
 	}
 
@@ -227,5 +233,15 @@ func (b *batcher) flushLocked() {
 	endsByItself := errors.Is(b.err, ErrEnough) && b.limit > 0 && b.peeks()
 	if b.err != nil && !endsByItself {
 		b.stop()
+	}
+}
+
+// markNoTime marks the messages of a batch that record no time.
+func markNoTime(v sources.View) {
+	var scratch query.Scratch
+	batch, dialect := v.Archives()[0], v.Dialects()[0]
+	stored := batch.Snapshot()
+	for seq := stored.First(); seq <= stored.Last(); seq++ {
+		scratch.MarkUnlessTimed(batch, seq, dialect)
 	}
 }

@@ -12,6 +12,18 @@ import (
 // hasEnough reports whether a list is complete whatever else would match.
 func (a *Answer) hasEnough() bool { return a.Rows > 0 && a.listed == a.Rows && len(a.Order) == 0 }
 
+// Narrowed takes out of the coverage of a reading the messages that the question could not decide.
+func (a *Answer) Narrowed(covered sources.Coverage) sources.Coverage {
+	untimed := a.remoteUntimed
+	if a.hinter != nil {
+		untimed += a.hinter.UntimedLeftOut()
+	}
+	if a.hasEnough() {
+		untimed = 0
+	}
+	return covered.WithTruncated(a.Truncated).WithUntimed(untimed)
+}
+
 // decidingValues returns the values that decide what is in the answer. A sort key does only if the list is cut.
 func (a *Answer) decidingValues() (values []*query.Operand) {
 	switch {

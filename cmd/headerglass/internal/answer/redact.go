@@ -97,6 +97,7 @@ func (s *Server) summarize(ctx context.Context, a *Answer, r *archive.Redaction)
 	s.Parameters.Del("sort")
 	s.Parameters.Del("by")
 	covered, err := s.Ask(ctx, matches)
+	a.remoteUntimed = matches.remoteUntimed
 	if err != nil {
 		return covered, err
 	}

@@ -71,6 +71,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		Matched, Unreadable     uint64
 		Hint                    string
 		Truncated, Unrecorded   uint64
+		Untimed                 uint64
 		Bounded, Explained      bool
 		Values                  []remoteValue
 		Groups                  []remoteGroup
@@ -92,6 +93,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	}
 	a.Matched = cmp.Or(got.Count, got.Matched)
 	a.remoteHint = got.Hint
+	a.remoteUntimed = got.Untimed
 	a.Undecided = got.Undecided - got.Unreadable
 	a.Unreadable = got.Unreadable
 	a.Truncated = got.Truncated
@@ -145,6 +147,7 @@ type remoteValue struct {
 type remotePage struct {
 	Next, End  string
 	Hint       string
+	Untimed    uint64
 	Evicted    uint64
 	Damaged    uint64
 	Unreadable uint64
@@ -209,6 +212,7 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 	if json.Unmarshal([]byte(resp.Header.Get("Headerglass-Page")), &page) != nil {
 		return page, s.notAnExplorer()
 	}
+	a.remoteUntimed = max(a.remoteUntimed, page.Untimed)
 	if a.listed == 0 { // a later page without matches would explain an empty answer
 		a.remoteHint = page.Hint
 	}
