@@ -13,7 +13,7 @@ type container struct {
 	at, end int // at is the first length octet; nothing is read at or after end
 	depth   uint8
 	// flaw is what is wrong with the outermost table as a whole. With a bad length, end is 0 and
-	// nothing can be read; with trailing octets, everything can.
+	// nothing can be read, except after ViewPrefix; with trailing octets, everything can.
 	flaw reason
 }
 
@@ -50,6 +50,22 @@ func View(encoded []byte, d *Dialect) Table {
 	t := Table{container{root: encoded, d: d, flaw: tableLengthTruncated}}
 	if len(encoded) >= 4 {
 		t.end, t.flaw = outermost(encoded)
+	}
+	return t
+}
+
+// ViewPrefix is [View] for octets that may be only the beginning of a table, such as those copied from a log. If the
+// length is greater than what follows, the fields are still read: the damage is that of the field in which the octets
+// end, or else the length. Octets that do not begin with a name and a known tag are read as View reads them.
+func ViewPrefix(encoded []byte, d *Dialect) Table {
+	t := View(encoded, d)
+	if t.flaw != tableLengthOverrun || len(encoded) == 4 || encoded[4] == 0 {
+		return t
+	}
+
+	tagAt := 4 + 1 + int(encoded[4])
+	if tagAt < len(encoded) && t.d.widthsAt(0)[encoded[tagAt]] != noWidth {
+		t.end = len(encoded)
 	}
 	return t
 }

@@ -214,7 +214,7 @@ func (s *Server) openPasted(
 		s.fullDecodes.Add(1)
 		l := &views.Listing{Size: len(data), As: o.Pasted.As}
 		if m.HasHeaders {
-			l.Table = typedjson.AppendText(nil, fieldtable.View(m.Headers, req.Query.Dialect))
+			l.Table = typedjson.AppendText(nil, fieldtable.ViewPrefix(m.Headers, req.Query.Dialect))
 		}
 		return nil, l, nil
 	}

@@ -50,7 +50,7 @@ func (c *decodeCmd) Run(std stdio) error {
 	if encoded, err = web.FindTable(encoded, d); err != nil {
 		return usageError{err.Error()}
 	}
-	t := fieldtable.View(encoded, d)
+	t := fieldtable.ViewPrefix(encoded, d)
 	var dst []byte
 	if c.Format == "json" {
 		dst = append(typedjson.AppendDecode(nil, t), '\n')

@@ -43,7 +43,7 @@ func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []b
 		return nil, false
 	}
 
-	table := fieldtable.View(m.Headers, d)
+	table := fieldtable.ViewPrefix(m.Headers, d)
 	removed := facts.Within(m.Removed, m.HeadersOffset)
 	if at == 0 {
 		return containerJSON(facts.Container{Scan: table.Scan()}, removed), true
