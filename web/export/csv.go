@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -20,12 +21,12 @@ import (
 // spreadsheet is a line a message: the facts, then the values at the paths selected. It reads a
 // table only as far as these.
 func spreadsheet() Format {
-	return csvFormat("csv", "CSV", "the columns shown, for a spreadsheet", false)
+	return csvFormat("csv", "CSV", "number, times, route and sizes, then the columns shown", false)
 }
 
 // excelSheet is a CSV that Excel opens without changing a value.
 func excelSheet() Format {
-	return csvFormat("excel.csv", "CSV for Excel", "keeps accents, leading zeros and long ids", true)
+	return csvFormat("excel.csv", "CSV for Excel", "the same with dates in UTC; keeps accents, leading zeros and long ids", true)
 }
 
 func csvFormat(extension, label, use string, excel bool) Format {
@@ -101,9 +102,25 @@ func (c *csvWriter) Write(m archive.Message) error {
 		return c.w.write(c.cells)
 	}
 	for _, o := range c.columns {
-		c.cells = append(c.cells, c.cell(o.Cell(m, c.dialect(m), &c.scratch), valueCell))
+		v := o.Cell(m, c.dialect(m), &c.scratch)
+		c.cells = append(c.cells, cmp.Or(c.dateCell(o, &v, m), c.cell(v, valueCell)))
 	}
 	return c.w.write(c.cells)
+}
+
+// dateCell writes a time in the form that Excel reads as a date. It is "" for other values, and in a plain CSV file.
+func (c *csvWriter) dateCell(o *query.Operand, v *query.Cell, m archive.Message) string {
+	const firstYear, lastYear = 1900, 9999 // of Excel
+
+	if !c.w.excel || o == nil {
+		return ""
+	}
+
+	at := preview.MomentOf(o, v, m.Unwrapped(), cmp.Or(c.dialect(m), fieldtable.Lenient())).UTC()
+	if at.Year() < firstYear || at.Year() > lastYear {
+		return ""
+	}
+	return at.Format(time.DateTime + ".999")
 }
 
 // cell writes v, and leaves a header's value that is no number to ofHeader.

@@ -55,6 +55,10 @@ func (c *csvWriter) shownCell(column *preview.Column, m archive.Message) string 
 		return hexCell(whole.Text)
 	}
 
+	if date := c.dateCell(column.Operand, &whole, m); date != "" {
+		return date
+	}
+
 	return c.cell(whole, func(v fieldtable.Value) string {
 		if at, ok := v.Timestamp(); ok {
 			if text, ok := at.AppendRFC3339(nil); ok {

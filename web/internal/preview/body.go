@@ -26,10 +26,12 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 		return Cell{Cell: query.Cell{Removed: true}}
 	}
 
-	c := query.Cell{Text: shown.Body()}
+	var c query.Cell
 	var from, to int
 	if l.decodesBody {
 		c, from, to = l.highlighter.Cell(column.Operand, m, l.request.DialectOf(m), scratch)
+	} else {
+		c.Text = readableBody(shown, scratch)
 	}
 
 	if isMessagePack(shown, c.Text) {
@@ -49,6 +51,16 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 		cell.Text = []byte(oneLine(string(c.Text)))
 	}
 	return Cell{cell, Excerpt{oneLine(e.Before), oneLine(e.Match), oneLine(e.After)}}
+}
+
+// readableBody decodes a body only if it is no text as it was sent. The result is valid until scratch is used again.
+func readableBody(m archive.Message, scratch *query.Scratch) []byte {
+	if len(m.Body()) == 0 || startsWithText(m.Body()) {
+		return m.Body()
+	}
+
+	decoded, _ := scratch.Body(m)
+	return decoded
 }
 
 func isMessagePack(m archive.Message, body []byte) bool {

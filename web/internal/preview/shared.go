@@ -98,12 +98,12 @@ func (s *sample) sharedByBodies() string {
 
 	for _, m := range s.messages {
 		shown := m.Unwrapped()
-		text := withoutPreamble(shown, shown.Body())
+		text := withoutPreamble(shown, readableBody(shown, &s.scratch))
 		if !startsWithText(text) {
 			continue
 		}
 		if first == nil {
-			first = text
+			first = bytes.Clone(text)
 		}
 
 		differ = differ || !bytes.Equal(text, first)
