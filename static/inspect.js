@@ -13,6 +13,7 @@ let followed = null; // what was activated inside the inspector, which the answe
 let part; // of the tree, that is shown
 let article; // whose tab changes as it is scrolled
 let wantsBytes = false;
+let wantsSection = false; // a key has activated the tab of a section
 export let requestedTab;
 
 /** Reads what the server drew; called for every message that is opened. */
@@ -35,10 +36,16 @@ export function inspect() {
   if (pinned !== null && anchor === null && onPage(pinned)) pinRow(pinned);
   if (wantsBytes) $("#hex")?.focus();
   wantsBytes = false;
+  enterSection();
   const link = $("#link") && new URL($("#link").dataset.link, location);
   if (link?.pathname !== location.pathname) return;
   // The address that is passed on means this message and no other.
   noteInURL("f", link.searchParams.get("f"));
+}
+
+function enterSection() {
+  if (wantsSection) import("./message-focus.js").then((module) => module.focusSection());
+  wantsSection = false;
 }
 
 const restMs = 300;
@@ -402,6 +409,11 @@ export function start() {
     const pane = { body: "body", properties: "properties", downloads: "raw", bytes: "raw" }[location.hash.replace(/#(h-)?/, "")];
     $(`[data-pane="${pane}"]:not([aria-current])`)?.click();
   });
+  // After a pointer's click the focus stays on the tab, where the arrows step through the list.
+  document.addEventListener("click", (event) => {
+    wantsSection = event.isTrusted && !event.detail && Boolean(event.target.closest?.("#inspector [data-section]"));
+    if (wantsSection) setTimeout(() => followed || enterSection()); // else once the server has sent the section
+  }, true);
   on("click", "#inspector .sheet > :is(a, button)", (_, item) => {
     const menu = item.closest("details");
     if (menu.open) $("summary", menu).focus();
@@ -448,6 +460,7 @@ export function start() {
   on("focusin", "#tree tr[data-f]", (event, row) => event.target === row && pinRow(+row.dataset.f));
   on("click", "#inspector .copy", (_, button) => copyPart(button));
   on("click", ".rowtools .copypath", (_, button) => copy(button.closest("[data-path]").dataset.path, "Path"));
+  on("click", "#inspector [download]:not([href^=blob])", () => import("./message-downloads.js").then((module) => module.explainDownload()));
   on("click", ".copyline", (_, button) => copy(button.previousElementSibling.textContent, "Command"));
   on("click", "#link", (_, button) => copy(new URL(button.dataset.link, location).href, "Link to this message"));
   on("click", ".copycode", () => copy($("pre.code").textContent, "Code"));
