@@ -27,6 +27,8 @@ type summary struct {
 	listed *query.Names
 	// body has the outermost fields of bodies. It is nil while their section is closed.
 	body *listing.Facet
+	// found has the nested and body fields for the sidebar's Find.
+	found query.FoundFields
 }
 
 // countFacets counts each open name under the rest of the filter. They share the limit, so that each has some values.
@@ -67,7 +69,26 @@ func countFacet(ctx context.Context, req *params.Request, name string, limit tim
 	if err != nil {
 		return nil, err
 	}
-	return &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand)}, nil
+
+	facet := &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand)}
+	if counted.Unreadable > 0 && counted.Complete && operand.IsBodyField() {
+		err = countNotJSON(ctx, req, rest, facet, limit)
+	}
+	return facet, err
+}
+
+// countNotJSON tells the bodies that are not JSON from the others in which the facet's field cannot be read.
+func countNotJSON(ctx context.Context, req *params.Request, rest sources.Query, facet *listing.Facet, limit time.Duration) (err error) {
+	condition := query.NotJSON(facet.Operand)
+	if rest.Filter, err = query.Compile(query.Conjoin(rest.Filter.String(), condition)); err != nil {
+		return nil //nolint:nilerr // the filter is at the limit of its length, so no link could hold it
+	}
+
+	count, _, err := req.View.Count(ctx, rest, limit)
+	facet.Complete = count.Complete
+	facet.NotJSON = min(count.Matched, facet.Unreadable)
+	facet.NotJSONFilter = query.Conjoin(query.ReadChoices(req.Q).Cleared(facet.Operand), condition)
+	return err
 }
 
 // browsingOf returns which values and fields of an open name the URL asks for.

@@ -21,10 +21,13 @@ func listsBody(req *params.Request) bool {
 	return names.Matched > 0 && len(names.Keys) == 0
 }
 
-// listBody sets body, if that section is open.
-func (sum *summary) listBody(ctx context.Context, req *params.Request, limit time.Duration) error {
-	if !listsBody(req) {
-		return nil
+// listBody sets body, if that section is open. During a search for a name it sets found, which has fields of bodies too.
+func (sum *summary) listBody(ctx context.Context, req *params.Request, limit time.Duration) (err error) {
+	if req.Find != "" {
+		sum.found, err = req.View.FindFields(ctx, req.Query, req.Find, limit)
+	}
+	if err != nil || !listsBody(req) {
+		return err
 	}
 
 	sampled, options, err := req.View.BrowseBody(ctx, req.Query, query.ReadChoices(req.Q), browsingOf(req, address.AmongBodyFields), limit)

@@ -165,7 +165,7 @@ func TestBodyNamesAreSampledAndValuesAreNot(t *testing.T) {
 	f.wantFields(link, bodySection, "$body.cut", "$body.kind")
 	f.wantFields(link, "$body.cut", "$body.cut.early", "$body.cut.long")
 	f.wantValues(link, "$body.cut IS NULL 301", "$body.kind = 'new' 300", "$body.kind = 'old' 1")
-	f.wantNotes(link, "sample of 200 messages", "Not JSON: 1.", "other formats have no fields", "Cut: 1.", "2 bodies were cut or could not be read")
+	f.wantNotes(link, "sample of 200 messages", "Not JSON: 1.", "other formats have no fields", "Cut: 1.", "1 body is not JSON", "1 body was cut or could not be read")
 
 	f.wantFields(sidebarLink("q", "$routing_key = old"), bodySection, "$body.kind", "$body.rare")
 }

@@ -125,6 +125,7 @@ func namesPanel(
 		InPart:   !sum.Names.Complete,
 		Partial:  sum.Total != nil,
 		Find:     req.Find,
+		Found:    sum.found,
 		Sourced:  !single,
 		Values:   (sum.Names.Matched > 0 || sum.Total != nil) && len(links.Latest()) < maxOffering,
 		More:     max(0, len(names)-maxKeys),

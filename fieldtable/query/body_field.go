@@ -222,7 +222,7 @@ func (c *condition) testsBodyField() bool { return c.body != nil && len(c.body.s
 // if it matches none.
 func evalBodyText(s *Scratch, c *condition) truths {
 	switch c.test.(type) {
-	case syntaxCheck, *bodyPhrase:
+	case syntaxCheck, fieldSyntaxCheck, *bodyPhrase:
 		return c.test.holds(s, nil)
 	case existence, nullCheck: // these ask whether any of the body is stored
 		if m := &s.message; len(m.Body()) == 0 && m.BodySize() > 0 && !m.BodyRedacted() {

@@ -15,7 +15,7 @@ func TestLength(t *testing.T) {
 		`length(length) <> 3`: Yes, `length(length) < 5`: Yes, `length = acme`: Yes,
 	})
 
-	for _, src := range []string{`length(a)`, `length(a) > x`, `length(a) >`, `length($body) > 1`, `length() > 1`, `malformed($body.a)`} {
+	for _, src := range []string{`length(a)`, `length(a) > x`, `length(a) >`, `length($body) > 1`, `length() > 1`, `malformed($body.)`} {
 		if _, err := Compile(src); err == nil {
 			t.Errorf("%s compiles, want an error", src)
 		}

@@ -69,6 +69,7 @@ func Help() []HelpEntry {
 		{`duplicate()`, `At least one header occurs more than once.`},
 		{`malformed()`, `The header table or another property is damaged.`},
 		{`malformed($body)`, `The content type declares JSON or XML, but the body cannot be parsed.`},
+		{`malformed($body.id)`, `The field cannot be read because the body is not JSON, whatever the content type.`},
 		{
 			`instant(sent) > '2026-01-31T18:00:00Z'`,
 			`Converts the string in the header "sent" to a time. Without instant(), a string is compared as text.`,

@@ -133,11 +133,7 @@ func (p *nearPaths) seeValue(at steps, v fieldtable.Value) {
 }
 
 func (p *nearPaths) see(path steps) (more bool) {
-	for i := range path {
-		if path[i].index != byName {
-			path[i] = step{index: each}
-		}
-	}
+	path = anyElement(path)
 
 	// Bodies with ids as keys must leave room for the path that is meant.
 	isWanted := len(p.seen) < maxSampledPaths || (p.lastName != "" && p.mention.in([]byte(path.names().dotted())))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/heavy"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
@@ -70,9 +71,9 @@ func (b *optionBuilder) sampleFields(ctx context.Context, p Parts, of *Operand) 
 	}
 
 	for i := 0; i < len(p) && err == nil; i++ {
-		var explain Explain
-		explain, err = sampler.addNewest(ctx, p[i], max(maxSampledBodies/len(p), 1), maxSampleBytes/len(p))
-		all.Add(explain)
+		var sampled sample
+		sampled, err = p[i].sampleNewest(ctx, max(maxSampledBodies/len(p), 1), maxSampleBytes/len(p), sampler.add)
+		all.Add(sampled.Explain)
 	}
 
 	b.Sample = &sampler.BodySample
@@ -94,7 +95,15 @@ type fieldSampler struct {
 	scratch Scratch
 }
 
-func (f *fieldSampler) addNewest(ctx context.Context, p Part, messages, size int) (Explain, error) {
+// sample says how the newest matches were read. isFull is set if a limit may have left out older ones.
+type sample struct {
+	Explain
+
+	isFull bool
+}
+
+// sampleNewest shows the newest matches to add, which returns how much of size each has used.
+func (p Part) sampleNewest(ctx context.Context, messages, size int, add func(archive.Message, *fieldtable.Dialect) int) (sample, error) {
 	const untilContextEnds = time.Hour
 
 	r := p.Request
@@ -104,13 +113,13 @@ func (f *fieldSampler) addNewest(ctx context.Context, p Part, messages, size int
 	page, err := p.Filter.Page(ctx, p.Snapshot, r)
 
 	for i := 0; i < len(page.Messages) && size > 0; i++ {
-		size -= f.add(page.Messages[i], &r)
+		size -= add(page.Messages[i], orLenient(r.Dialect))
 	}
-	return page.Explain, err
+	return sample{page.Explain, len(page.Messages) == messages || size <= 0}, err
 }
 
 // add returns the size of the decoded body.
-func (f *fieldSampler) add(m archive.Message, r *PageRequest) (size int) {
+func (f *fieldSampler) add(m archive.Message, d *fieldtable.Dialect) (size int) {
 	f.Messages++
 	if m.BodyRedacted() {
 		f.Redacted++
@@ -119,7 +128,7 @@ func (f *fieldSampler) add(m archive.Message, r *PageRequest) (size int) {
 
 	s := &f.scratch
 	s.message = m
-	s.start(orLenient(r.Dialect), nil, nil)
+	s.start(d, nil, nil)
 	text := s.bodyContent()
 	if len(text.Bytes) == 0 && text.Whole {
 		return 0

@@ -23,6 +23,9 @@ type Facet struct {
 	Error *query.Error
 	// Kept is how many messages are stored. A count that has timed out has read only some.
 	Kept uint64
+	// NotJSON counts the bodies among Unreadable that are not JSON, and NotJSONFilter selects them.
+	NotJSON       uint64
+	NotJSONFilter string
 	// AsOf is when the values were counted, if the counts are old. Otherwise it is zero.
 	AsOf time.Time
 	// Shorten returns the values as lines of a width show them, in characters. If it is nil, a line only cuts their ends.

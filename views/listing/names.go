@@ -2,6 +2,7 @@ package listing
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -151,4 +152,13 @@ func (k KeyList) neededKeys(to nameLinks) []archive.KeyCount {
 		key, _ := k.amongMatches(listed)
 		return below[listed.Key] && key.Count == 0
 	})
+}
+
+// nothingFound begins the sentence for a search that no header's name has matched.
+func (k KeyList) nothingFound() string {
+	isFound := func(p offeredProperty) bool { return strings.Contains(p.label, strings.ToLower(k.Find)) }
+	if len(k.Found.Fields) > 0 || k.Found.More || k.Found.TimedOut || slices.ContainsFunc(k.properties(), isFound) {
+		return "No header's name contains"
+	}
+	return "No name contains"
 }

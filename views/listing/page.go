@@ -24,5 +24,5 @@ func (p Page) InPart() bool {
 			return true
 		}
 	}
-	return p.Keys.InPart || p.Keys.Body.InPart() || p.Chart.InPart() || p.Facet.InPart() || p.List.Count != nil && !p.List.Count.Complete
+	return p.Keys.InPart || p.Keys.Found.TimedOut || p.Keys.Body.InPart() || p.Chart.InPart() || p.Facet.InPart() || p.List.Count != nil && !p.List.Count.Complete
 }

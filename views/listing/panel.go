@@ -25,6 +25,8 @@ type KeyList struct {
 	InPart   bool            // the time limit ended the count
 	More     int             // names left out of Keys
 	Find     string          // what the names listed hold; "": all are listed
+	// Found are the nested and body fields whose names hold Find. No open table lists them again.
+	Found query.FoundFields
 	// Values says that the properties' values can be asked for.
 	Values bool
 	// Sourced says that the messages come from several sources, which are values like others.
@@ -71,7 +73,7 @@ func (k KeyList) properties() []offeredProperty {
 
 // lists reports whether the panel has a line for an operand; "" needs none.
 func (k KeyList) lists(operand string) bool {
-	return operand == "" ||
+	return operand == "" || k.Found.Has(operand) ||
 		slices.ContainsFunc(k.properties(), func(p offeredProperty) bool { return p.operand == operand }) ||
 		slices.ContainsFunc(k.Keys, func(c archive.KeyCount) bool { return query.Name([]byte(c.Key)) == operand })
 }

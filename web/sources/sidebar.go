@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -23,6 +24,27 @@ func (v View) BrowseBody(
 	return v.options(ctx, q, limit, func(ctx context.Context, p query.Parts) (query.Facet, query.Options, error) {
 		return p.BrowseBody(ctx, choices, want)
 	})
+}
+
+// FindFields returns the nested and body fields with a text in their name; see [query.Parts.FindFields]. A timeout shows
+// in the result.
+func (v View) FindFields(ctx context.Context, q Query, text string, limit time.Duration) (query.FoundFields, error) {
+	ctx, end, err := v.ask(ctx, limit)
+	if err != nil {
+		return query.FoundFields{}, err
+	}
+	defer end()
+
+	filter := cmp.Or(q.Filter, v.set.all)
+	if narrowed, err := query.Compile(query.Conjoin(filter.String(), query.Mentioning(text))); err == nil { // unless that is too long
+		filter = narrowed
+	}
+
+	found, err := v.parts(filter, q.whole()).FindFields(ctx, text)
+	if timedOutOrNil(err) {
+		err = nil
+	}
+	return found, err
 }
 
 // Options returns the checkboxes of an operand; see [query.Parts.Options]. A timeout shows in the facet.
