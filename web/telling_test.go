@@ -42,7 +42,7 @@ func TestTimesThatMessagesSay(t *testing.T) {
 	f.get("/?time=sent").want(http.StatusOK).wantText("3 arrivals from 10:00:00 to")
 	f.get("/?time=never").want(http.StatusBadRequest)
 	// An age is counted from now, and what was said of an earlier range goes.
-	f.get("/?from=2h&to=2020-01-01").want(http.StatusOK).wantText("since ")
+	f.get("/?last=2h&to=2020-01-01").want(http.StatusOK).wantText("since ")
 }
 
 func TestAPresetEndsNow(t *testing.T) {

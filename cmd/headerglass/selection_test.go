@@ -69,6 +69,9 @@ func TestARangeThatCannotBeMeantNamesItsCause(t *testing.T) {
 		}
 	}
 
+	_, _, errs := runCLI(t, "", "query", file, "-q", "$time > 2027-02-30")
+	wantSaid(t, errs, "February 2027 has 28 days")
+
 	if got := asked(t, "", "query", file, "--count", "--from", "1772409600", "--to", "1772496000000"); got != "4\n" {
 		t.Errorf("a day between two timestamps has %s messages, want 4", got)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -204,6 +205,9 @@ func (p *property) accepts(l *literal, equality bool) (problem string) {
 	case p.kind == propertyNumber && l.kind != literalNumber:
 		return "is a number"
 	case p.kind == propertyTime && l.kind != literalNumber && !l.isTime:
+		if why := spelled.Impossible(string(l.text)); why != "" {
+			return "is a time, and " + why
+		}
 		return "is a time, such as 2026-01-31T18:00:00Z or seconds since 1970"
 	case p.kind == propertyBool && (!l.isBool || !equality):
 		return "is true or false"

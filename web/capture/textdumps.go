@@ -33,7 +33,8 @@ func whyUnknown(in *bufio.Reader, head []byte) error {
 	if regexp.MustCompile(`^\x{feff}?\s*(\+-|[\x{2500}-\x{257f}])`).Match(head) {
 		head, _ = in.Peek(readBuffer) // a shorter file is no error here
 	}
-	if bytes.Contains(head, []byte("routing_key")) && bytes.Contains(head, []byte("message_count")) {
+	inJSON := bytes.Contains(head, []byte(`"message_count"`)) // with other text before it
+	if !inJSON && bytes.Contains(head, []byte("routing_key")) && bytes.Contains(head, []byte("message_count")) {
 		return errAdminTable
 	}
 	return ErrFormat

@@ -14,6 +14,7 @@ func TestTextOfOtherToolsSaysHowToGetAFileThatOpens(t *testing.T) {
 		"+" + strings.Repeat("-", 900) + "+\n| routing_key | exchange | message_count | payload |\n":                     errAdminTable,
 		"┌" + strings.Repeat("─", 900) + "┐\n│ payload_bytes │ redelivered │ exchange │ routing_key │ message_count │\n": errAdminTable,
 		"routing_key\texchange\tmessage_count\tpayload\n":                                                                errAdminTable,
+		`// saved: [{"routing_key":"k","message_count":1}]`:                                                              ErrFormat,
 		"+----+\n| id |\n": ErrFormat,
 	} {
 		if _, _, err := readText(t, text); !errors.Is(err, ErrFormat) || err.Error() != want.Error() {

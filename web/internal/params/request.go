@@ -200,10 +200,7 @@ func whyNoTime(value string) string {
 	if why := spelled.Impossible(value); why != "" {
 		return "is not valid: " + why + "."
 	}
-	if _, isTimeOfDay := spelled.Time("2026-03-31 "+strings.TrimSpace(value), time.UTC); isTimeOfDay {
-		return "is not valid. A time of day needs its date, as in 2026-03-31 14:30."
-	}
-	return "is not valid. Write a time with its date, as in 2026-03-31 14:30."
+	return "is not valid. A time of day needs its date, as in 2026-03-31 14:30."
 }
 
 // compile sets Query and FilterErr from State.
