@@ -56,7 +56,7 @@ func expectAnswers(t *testing.T, env environment, after func(), source ...string
 		"--count|--q|$body.order.id = 'A-4711'":   "1\n",
 		"--count|--q|A-11999":                     "1\n",
 		"--count|--from|1h|--to|2999-01-01 10:00": "12000\n",
-		"--count|--to|7d":                         "0\n",
+		"--count|--to|7d|--q|$no_time = false":    "0\n",
 		"--top|tenant":                            `{"count":8000,"type":"longstr","text":"acme"}` + "\n" + `{"count":4000,"type":"longstr","text":"globex"}` + "\n",
 		"--top|tenant|--limit|1|--format|csv":     "count,type,text\n8000,longstr,acme\n",
 		"--failures":                              `{"count":12,"reason":"exception","queue":null,"type":null,"message":"order # not found",`,

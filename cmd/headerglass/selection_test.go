@@ -134,6 +134,7 @@ func TestNodeATimeRangeSaysHowManyMessagesHaveNoTime(t *testing.T) {
 	awaitRead(t, site, 53)
 	expect("--server", site)
 	wantSaid(t, pageText(t, site+"/?time=event&to=2020-01-01"), "50 messages have no time")
+	wantSaid(t, pageText(t, site+"/export.jsonl?time=event&to="+time.Now().UTC().Add(-time.Minute).Format(time.RFC3339)), "incomplete (untimed)")
 	end()
 
 	expect(history)
