@@ -22,7 +22,7 @@ function keepView(control, fields) {
   if (!control.closest("#keys") || !isBesideMessage()) return false;
 
   const here = new URLSearchParams(location.search);
-  for (const name of ["all", "tab", "lang", "order"]) {
+  for (const name of ["all", "tab", "lang", "order", "f", "seen"]) {
     const value = here.get(name);
     if (value) fields.set(name, value);
     else fields.delete(name);
@@ -39,7 +39,7 @@ function leaveClosed(link) {
   if (root.dataset.view !== "list" || !messagePath.test(link.pathname)) return;
 
   const fields = new URLSearchParams(link.search);
-  fields.delete("all");
+  for (const name of ["all", "f", "seen"]) fields.delete(name);
   link.pathname = location.pathname;
   link.search = fields.toString() || "view=list";
 }

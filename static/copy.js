@@ -3,7 +3,7 @@
 import { $, count, tell } from "./dom.js";
 
 /** @type {Record<number, string>} Why the server has not sent a text, by its status. */
-const refusals = { 410: "the message is no longer stored", 422: "it is not UTF-8 text. The download has its bytes." };
+const refusals = { 409: "the message cannot be told from others since the queue was read anew", 410: "the message is no longer stored", 422: "it is not UTF-8 text. The download has its bytes." };
 
 /**
  * Reverses the escapes that make invisible characters visible.
@@ -70,14 +70,9 @@ export async function copy(text, what) {
 
 /**
  * Returns a part of the open message that is not all on the page.
- * @param {string} address
+ * @param {string} url
  */
-async function fetched(address) {
-  const url = new URL(address, location.href);
-  // After a restart, the number alone may mean another message.
-  const checksum = new URL($("#link")?.dataset.link ?? "", location.href).searchParams.get("f");
-  if (checksum) url.searchParams.set("f", checksum);
-
+async function fetched(url) {
   if (!navigator.clipboard) {
     // copiedByCommand cannot wait for a text, so the click waits.
     const request = new XMLHttpRequest();

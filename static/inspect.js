@@ -40,7 +40,7 @@ export function inspect() {
   const link = $("#link") && new URL($("#link").dataset.link, location);
   if (link?.pathname !== location.pathname) return;
   // The address that is passed on means this message and no other.
-  noteInURL("f", link.searchParams.get("f"));
+  noteInURL(Object.fromEntries(link.searchParams));
 }
 
 function enterSection() {
@@ -51,17 +51,18 @@ function enterSection() {
 const restMs = 300;
 const noting = {}; // a timer for each parameter
 let notedAt = 0;
-/** Sets a parameter of the URL. In a quick series only the last counts: Safari throws after 100 changes in 10 seconds. */
-function noteInURL(name, value) {
+/** Sets parameters of the URL. In a quick series only the last counts: Safari throws after 100 changes in 10 seconds. */
+function noteInURL(values) {
+  const [first] = Object.keys(values);
   const { pathname } = location;
   const write = () => {
     const url = new URL(location);
-    url.searchParams.set(name, value);
+    for (const [name, value] of Object.entries(values)) url.searchParams.set(name, value);
     if (url.pathname === pathname && url.href !== location.href) history.replaceState(history.state, "", url);
   };
-  clearTimeout(noting[name]);
+  clearTimeout(noting[first]);
   if (Date.now() - notedAt > restMs) write();
-  else noting[name] = setTimeout(write, restMs);
+  else noting[first] = setTimeout(write, restMs);
   notedAt = Date.now();
 }
 
@@ -318,7 +319,7 @@ function moveTo(byte, extend) {
   const range = anchor === null ? "" : `bytes ${a} to ${z}, `;
   select();
   say(`${range}offset ${cursor}, 0x${bytesOf(cursor, cursor)}, ${role(cursor)}`);
-  if (extend) noteInURL("b", `${a}-${z}`);
+  if (extend) noteInURL({ b: `${a}-${z}` });
 }
 
 function bytesOf(a, z) {

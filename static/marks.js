@@ -8,7 +8,7 @@ const runKey = "headerglass-marks-run";
 export const most = 8;
 
 /**
- * A mark is the key of a message with the time at which it was read, such as "orders:5@mfk2x1c0". The key alone passes
+ * A mark is the key of a message with its stamp, such as "orders:5@mfk2x1c0~4c3kq7zpd2". The key alone passes
  * to another message when its queue is opened again.
  * @param {HTMLElement | null | undefined} message a row, or the open message
  */
@@ -19,7 +19,7 @@ export const unstamped = (stamped) => stamped.split("@")[0];
 
 export function marked() {
   try {
-    return JSON.parse(sessionStorage.getItem(key) || "[]").filter((seq) => /^([\w.-]+:)?\d+@-?\w+$/.test(seq));
+    return JSON.parse(sessionStorage.getItem(key) || "[]").filter((seq) => /^([\w.-]+:)?\d+@-?\w+~\w*$/.test(seq));
   } catch {
     return [];
   }
@@ -46,7 +46,9 @@ const kept = () => JSON.parse(sessionStorage.getItem(copies) || "{}");
 async function copyOf(seq) {
   try {
     const [number, source] = unstamped(seq).split(":").reverse();
-    const answer = await fetch(`${$(".brand").getAttribute("href")}${source ? `s/${source}/` : ""}m/${number}/content-header.bin`);
+    const [seen, f] = seq.split("@")[1].split("~");
+    const path = `${$(".brand").getAttribute("href")}${source ? `s/${source}/` : ""}m/${number}`;
+    const answer = await fetch(`${path}/content-header.bin?${new URLSearchParams({ f, seen })}`);
     if (!answer.ok) return;
     const packed = new Response(answer.body.pipeThrough(new CompressionStream("deflate-raw")));
     const octets = Array.from(new Uint8Array(await packed.arrayBuffer()), (b) => String.fromCharCode(b)).join("");

@@ -353,7 +353,7 @@ func TestKeyboardWalk(t *testing.T) {
 	if got := b.text(`document.querySelector("#tree tr[data-path='tenant'] .rowtools .is").getAttribute("href")`); got != "/?q=tenant+%3D+%27acme%27" {
 		t.Errorf("filter by tenant is %s", got)
 	}
-	if got := b.text(`document.querySelector("#download").getAttribute("href")`); got != "/m/12338/headers.bin" {
+	if got := b.text(`document.querySelector("#download").getAttribute("href")`); got != "/m/12338/headers.bin?f=4c3kq7zpd2&seen=mx1wr90h" {
 		t.Errorf("download is %s", got)
 	}
 	b.keys("?")

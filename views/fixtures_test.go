@@ -89,9 +89,9 @@ func fixtures(t testing.TB, assets *static.Assets) []fixture {
 		if m.BodySize == 0 {
 			m.BodySize = uint64(len(m.Body))
 		}
+		m.Fingerprint = "4c3kq7zpd2"
 		in := opened.Build(m, opened.Options{
 			Links: p.Links, Older: address.Key{Seq: 12337}, Newer: address.Key{Seq: 12339}, Now: viewtest.Now,
-			Print: "1a2b3c4d",
 		})
 		p.Opened = &in
 		p.Title = "#12338"

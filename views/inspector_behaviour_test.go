@@ -37,7 +37,7 @@ func TestBytesAreCopied(t *testing.T) {
 
 	// The link that means this message and no other.
 	b.do(browsertest.Click("#message-menu summary"), browsertest.Click("#link"))
-	copied(`location.origin + "/m/12338?f=1a2b3c4d"`)
+	copied(`location.origin + "/m/12338?f=4c3kq7zpd2&seen=mx1wr90h"`)
 
 	// A selection by keys, drawn, in the address, and copied.
 	b.do(browsertest.Focus("#hex"))

@@ -51,7 +51,7 @@ func TestLastCopy(t *testing.T) {
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	b.wait(ready)
 	b.do(browsertest.Click("#rows tr:nth-child(3) .route"))
-	b.wait(`document.querySelector("#tree tr[data-path='tenant']") !== null && /f=1a2b3c4d/.test(location.search)`)
+	b.wait(`document.querySelector("#tree tr[data-path='tenant']") !== null && /f=4c3kq7zpd2/.test(location.search)`)
 	gone.Store(true)
 	address := b.text(`location.href`)
 	b.do(browsertest.Click(`#inspector nav a[href*="tab=readings"]`))

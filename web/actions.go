@@ -5,9 +5,10 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/a-h/templ"
+	"github.com/go-chi/chi/v5"
 
 	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/action"
@@ -16,10 +17,8 @@ import (
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/respond"
+	"github.com/headerglass/headerglass/web/sources"
 )
-
-// maxActionFormBytes has room for the 1,000 rows that can be chosen in the list, each with the longest name of a source.
-const maxActionFormBytes = 160 << 10
 
 var errNoActions = errors.New("web: actions are switched off")
 
@@ -45,28 +44,55 @@ func (s *Server) mayAct(r *http.Request) bool {
 
 // serveActions serves the choice of messages, or with an id the plan, the progress or the result of an action.
 func (s *Server) serveActions(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.params.Parse(r)
+	id := r.URL.Query().Get("id")
+	req, err := s.parseAction(r, id != "")
 	if err != nil {
 		return err
 	}
 	_, refused := s.operator(r)
-	if id := r.URL.Query().Get("id"); id != "" {
+	if id != "" {
 		if refused != nil {
 			return refused
 		}
 		return s.serveJob(w, r, &req, id)
 	}
-	c := actions.Choice{Frame: s.frame(&req), TrialWait: action.DefaultTrialWait}
-	c.Title, c.Back = "Redrive, move or delete", wayBack(r.Context(), &req, &c.Frame)
-	if refused != nil {
+	c, err := s.choicePage(r, &req, r.URL.Query()["m"])
+	if err != nil {
+		return err
+	}
+	return s.render(w, r, http.StatusOK, actions.ChoiceDocument(c))
+}
+
+// choicePage is for the messages that the fields m name, or without those for the matches of the filter.
+func (s *Server) choicePage(r *http.Request, req *params.Request, chosen []string) (actions.Choice, error) {
+	c := actions.Choice{Frame: s.frame(req), TrialWait: action.DefaultTrialWait}
+	c.Title, c.Back = "Redrive, move or delete", wayBack(r.Context(), req, &c.Frame)
+	if _, refused := s.operator(r); refused != nil {
 		c.Refusal = s.failureOf(refused).Msg
 	} else {
 		c.TrialWait = cmp.Or(s.cfg.Actions.TrialWait, c.TrialWait)
 	}
-	if err := acting.Describe(r.Context(), &req, &c); err != nil {
-		return err
+
+	if len(chosen) > 0 {
+		err := acting.DescribeChosen(r.Context(), req.View, chosen, &c)
+		return c, actionError(err)
 	}
-	return s.render(w, r, http.StatusOK, actions.ChoiceDocument(c))
+	err := acting.Describe(r.Context(), req, &c)
+	return c, err
+}
+
+// parseAction is Parse, except that a request which is only about a job outlasts the job's queue and filter.
+func (s *Server) parseAction(r *http.Request, onJob bool) (params.Request, error) {
+	req, err := s.params.Parse(r)
+	if !onJob || !(errors.Is(err, sources.ErrNoSource) || errors.Is(err, params.ErrForgotten)) {
+		return req, err
+	}
+
+	state, _ := address.Parse(r.URL.Query())
+	state.Local = params.LocalZone(r)
+	req, err = s.params.SelectSource("", state)
+	req.Source = chi.URLParam(r, "source") // its links offer to open the queue again
+	return req, err
 }
 
 func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Request, id string) error {
@@ -107,21 +133,6 @@ func (s *Server) jobPage(r *http.Request, req *params.Request, j *action.Job) ac
 	return p
 }
 
-// refusedStep shows err in the form of the job that it came from, with the options as they were typed.
-func (s *Server) refusedStep(r *http.Request, req *params.Request, j *action.Job, err error) error {
-	// At the other stages the page reloads itself, which would post the form again.
-	if j.Stage != action.Planned && j.Stage != action.Ended {
-		return err
-	}
-
-	return &shownError{err, func(f failure) (templ.Component, error) {
-		p := s.jobPage(r, req, j)
-		p.Refusal = f.Msg
-		p.Edited = acting.EditedOptions(j, r.PostForm)
-		return actions.JobDocument(p), nil
-	}}
-}
-
 // reminders returns the links to the actions that an operator may want to return to.
 func (s *Server) reminders(r *http.Request) []shell.WayBack {
 	if _, refused := s.operator(r); refused != nil {
@@ -151,7 +162,7 @@ func (s *Server) serveActionList(w http.ResponseWriter, r *http.Request) error {
 	if _, err := s.operator(r); err != nil {
 		return err
 	}
-	if _, err := s.params.Parse(r); err != nil {
+	if _, err := s.parseAction(r, r.URL.Query().Get("id") != ""); err != nil {
 		return err
 	}
 	jobs := s.cfg.Actions.Jobs()
@@ -163,45 +174,6 @@ func (s *Server) serveActionList(w http.ResponseWriter, r *http.Request) error {
 		jobs = []action.Job{j}
 	}
 	return api.WriteActions(w, s.token, jobs)
-}
-
-// serveActionStep plans, confirms, stops or restores. As secure sees to, it comes from the same origin.
-func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
-	user, err := s.operator(r)
-	if err != nil {
-		return err
-	}
-	r.Body = http.MaxBytesReader(w, r.Body, maxActionFormBytes)
-	if err := r.ParseForm(); err != nil {
-		return params.Invalid("form", "The form data is not valid.")
-	}
-	if !s.isToken(r.PostForm.Get("token")) {
-		return errToken
-	}
-	if r.PostForm.Has("q") { // ignoring it would choose every message
-		return params.Invalid("q", "The filter belongs in the URL, not in the form.")
-	}
-	req, err := s.params.Parse(r)
-	if err != nil {
-		return err
-	}
-	acting.RememberSelection(r.PostForm, s.links(&req))
-	audit := acting.Audit{Log: s.cfg.Audit, Entry: gate.Entry(r, access.Entry{Event: access.EventAction})}
-	operator := acting.Operator{Name: user, ReadableName: gate.Of(r.Context()).UserName, Anonymous: s.cfg.Guard == nil}
-	j, err := acting.Step(r.Context(), s.cfg.Actions, &req, operator, r.Form.Get("id"), r.PostForm, audit)
-	if errors.Is(err, acting.ErrNoMatch) && !r.PostForm.Has("m") && !api.Serves(s.relative(r.URL.Path)) { // an empty list is no mistake
-		http.Redirect(w, r, s.links(&req).Actions(), http.StatusSeeOther) // #nosec G710 -- a path of this site
-		return nil
-	}
-	if err != nil {
-		return s.refusedStep(r, &req, &j, actionError(err))
-	}
-	s.logger.Info("an action was asked for", "step", r.PostForm.Get("do"), "action", string(j.Verb), "source", j.Source, "user", user)
-	if api.Serves(s.relative(r.URL.Path)) {
-		return api.WriteActions(w, s.token, []action.Job{j})
-	}
-	http.Redirect(w, r, s.links(&req).Job(j.ID), http.StatusSeeOther) // #nosec G710 -- a path of this site
-	return nil
 }
 
 func actionError(err error) error {

@@ -19,7 +19,7 @@ func TestTheLargestChoiceFitsIntoAForm(t *testing.T) {
 	form := url.Values{"token": {f.token}, "do": {"stop"}}
 	longestName := sources.Name(strings.Repeat("q", 255))
 	for i := range maxChosen {
-		form.Add("m", fmt.Sprintf("%s:%d@mfk2x1c0", longestName, 1_000_000_000+i))
+		form.Add("m", fmt.Sprintf("%s:%d@mfk2x1c0~%s", longestName, 1_000_000_000+i, strings.Repeat("f", 34)))
 	}
 
 	r := httptest.NewRequest(http.MethodPost, "http://localhost:8080/api/actions", strings.NewReader(form.Encode()))

@@ -22,7 +22,7 @@ import (
 var nameQualifier = regexp.MustCompile(`-[0-9a-f]{8}$`)
 
 // resumablePath matches the pages of a source that a user returns to after opening it again.
-var resumablePath = regexp.MustCompile(`^/(m/\d+|failures|kinds)?$`)
+var resumablePath = regexp.MustCompile(`^/(m/\d+|failures|kinds|actions)?$`)
 
 // pageOfSource returns a path and query below a source's URL as they can follow its opening. It returns "" for the
 // source's first page, and for anything that is not one of its pages: a form may hold any text.

@@ -32,8 +32,7 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	values := r.URL.Query()
-	marks, notes := s.currentMarks(req.View, values["m"])
-	keys, err := compareKeys(marks)
+	keys, err := compareKeys(values["m"])
 	if err != nil {
 		return err
 	}
@@ -41,7 +40,7 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		values.Del("of")
 		values.Del("m")
 		for _, k := range named {
-			values.Add("m", k.String())
+			values.Add("m", k.Stamped())
 		}
 		http.Redirect(w, r, s.base+address.PathCompare+"?"+values.Encode(), http.StatusSeeOther) // #nosec G710 -- a path of this site
 		return nil
@@ -59,9 +58,18 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 	var ms []facts.Message
 	var gone []address.Key
 	var first error
-	for _, k := range keys {
-		m, err := v.Get(sources.Key{Source: cmp.Or(k.Source, s.primaryName()), Seq: k.Seq})
-		switch part, ok := kept[k]; {
+	var notes []string
+	resolved, err := v.ResolveAll(r.Context(), s.refsOf(keys))
+	if err != nil {
+		return err
+	}
+	for i, k := range keys {
+		m, err := resolved[i].Message, resolved[i].Err
+		switch part, ok := kept[address.Key{Source: k.Source, Seq: k.Seq}]; {
+		case errors.Is(err, sources.ErrGone):
+			notes = append(notes, "Message "+words(k)+" of an earlier run is no longer stored.")
+		case errors.Is(err, sources.ErrAmbiguous):
+			notes = append(notes, "Message "+words(k)+" of an earlier run cannot be told from others that look the same.")
 		case errors.Is(err, archive.ErrEvicted) && ok:
 			notes = append(notes, "Message "+words(k)+" was evicted. Only the headers and properties that this browser saved "+
 				"are compared.")
@@ -101,6 +109,15 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return s.render(w, r, http.StatusOK, page())
+}
+
+// refsOf gives a key without a source that of the primary source.
+func (s *Server) refsOf(keys []address.Key) (refs []sources.Ref) {
+	for _, k := range keys {
+		k.Source = cmp.Or(k.Source, s.primaryName())
+		refs = append(refs, sources.Ref(k))
+	}
+	return refs
 }
 
 // withSources gives each bare number the source that was chosen for it, or else that of the nearest message before it.
@@ -163,19 +180,15 @@ func compareKeys(given []string) ([]address.Key, error) {
 			if text = strings.TrimSpace(text); text == "" {
 				continue
 			}
-			name, number, found := strings.Cut(text, ":")
-			if !found {
-				name, number = "", text
-			}
-			seq, err := strconv.ParseUint(number, 10, 64)
-			if err != nil || seq == 0 {
+			ref, ok := params.ParseRef(text)
+			if !ok {
 				return nil, params.Invalid(
 					"m",
 					"A message is named by its sequence number, which is a whole number from 1, with its source "+
 						"and a colon before it where there are several.",
 				)
 			}
-			if k := (address.Key{Source: name, Seq: seq}); !slices.Contains(keys, k) {
+			if k := address.Key(ref); !slices.ContainsFunc(keys, k.Is) {
 				keys = append(keys, k)
 			}
 		}
@@ -197,12 +210,12 @@ func (s *Server) compareNeighbour(
 		return params.Invalid("with", `The parameter "with" is "older" or "newer", beside one message.`)
 	}
 	v := req.View
-	m, err := v.Get(sources.Key(keys[0]))
+	m, err := v.Resolve(r.Context(), sources.Ref(keys[0]))
 	if err != nil {
 		return err
 	}
 	if other, ok := v.Alike(r.Context(), m, with == "older"); ok {
-		http.Redirect(w, r, address.Links{Base: s.base}.Diff(keys[0], address.Key(v.Key(other))), http.StatusSeeOther)
+		http.Redirect(w, r, address.Links{Base: s.base}.Diff(params.Key(v, m), params.Key(v, other)), http.StatusSeeOther)
 		return nil
 	}
 	none := "No " + with + " stored message has the exchange and routing key of message " + words(keys[0]) + "."

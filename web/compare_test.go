@@ -39,11 +39,11 @@ func TestDiff(t *testing.T) {
 	for _, q := range []string{"m=0", "m=x", "m=-1", "m=1.5", "m=1,2,3,4,5,6,7,8,9", "m=1&with=sideways", "with=older", "m=1&m=2&with=older", "m=1&dialect=nope"} {
 		f.get("/diff?" + q).want(http.StatusBadRequest)
 	}
-	f.get("/diff?m=4&with=older").want(http.StatusSeeOther).wantHeader("Location", "/diff?m=4&m=1")
-	f.get("/diff?m=1&with=newer").want(http.StatusSeeOther).wantHeader("Location", "/diff?m=1&m=4")
+	f.get("/diff?m=4&with=older").byNumber().want(http.StatusSeeOther).wantHeader("Location", "/diff?m=4&m=1")
+	f.get("/diff?m=1&with=newer").byNumber().want(http.StatusSeeOther).wantHeader("Location", "/diff?m=1&m=4")
 	f.get("/diff?m=1&with=older").want(http.StatusNotFound).wantText("No older stored message")
 	f.get("/diff?m=9&with=older").want(http.StatusNotFound)
-	f.get("/m/1").wantText(`href="/diff?m=1&amp;with=newer"`, `action="/diff"`)
+	f.get("/m/1").byNumber().wantText(`href="/diff?m=1&amp;with=newer"`, `action="/diff"`)
 }
 
 func TestEveryOfferedNeighbourCanBeCompared(t *testing.T) {

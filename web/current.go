@@ -52,7 +52,7 @@ func (s *Server) versionOf(v sources.View, status source.Status) string {
 		_, _ = fmt.Fprintln(sum, b.Baseline)
 	}
 	if s.cfg.Actions != nil {
-		_, _ = fmt.Fprintln(sum, acting.Reminders(s.cfg.Actions, s.base))
+		_, _ = fmt.Fprintln(sum, acting.Reminders(s.cfg.Actions, s.base), acting.Holds(s.cfg.Actions, v, s.base))
 	}
 	return strconv.FormatUint(sum.Sum64(), 36)
 }

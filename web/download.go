@@ -59,7 +59,7 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 	if v.Body(m) != nil && !prefix {
 		h := w.Header()
 		h.Set("Content-Type", "application/octet-stream")
-		h.Set("Content-Disposition", `attachment; filename="`+partName(r, "body", "bin")+`"`)
+		h.Set("Content-Disposition", `attachment; filename="`+partName(r, m.Seq(), "body", "bin")+`"`)
 		h.Set("Content-Length", strconv.FormatUint(m.BodySize(), 10))
 		if r.Method == http.MethodHead {
 			return nil
@@ -120,7 +120,7 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 	f, n := export.Message(), req.View.CopyBytes(m)
 	h := w.Header()
 	h.Set("Content-Type", f.Type)
-	h.Set("Content-Disposition", `attachment; filename="`+partName(r, "message", f.Extension)+`"`)
+	h.Set("Content-Disposition", `attachment; filename="`+partName(r, m.Seq(), "message", f.Extension)+`"`)
 	if r.Method == http.MethodHead {
 		return nil
 	}
@@ -152,12 +152,12 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 }
 
 // partName is a file's name for a part of the message that the path names.
-func partName(r *http.Request, part, extension string) string {
+func partName(r *http.Request, seq uint64, part, extension string) string {
 	name := chi.URLParam(r, "source") // which was found, so it is fit for a file's name
 	if name != "" {
 		name += "-"
 	}
-	return "headerglass-" + name + chi.URLParam(r, "seq") + "-" + part + "." + extension
+	return "headerglass-" + name + strconv.FormatUint(seq, 10) + "-" + part + "." + extension
 }
 
 // download serves octets as delivered, as an attachment that no browser
@@ -169,6 +169,7 @@ func (s *Server) download(
 	part string,
 	octets func(archive.Message) ([]byte, error),
 ) error {
+	var seq uint64
 	find := func() ([]byte, error) {
 		v, err := s.params.View(r)
 		if err != nil {
@@ -178,6 +179,7 @@ func (s *Server) download(
 		if err != nil {
 			return nil, err
 		}
+		seq = m.Seq()
 		return octets(m)
 	}
 	b, err := find()
@@ -186,7 +188,7 @@ func (s *Server) download(
 	}
 	h := w.Header()
 	h.Set("Content-Type", "application/octet-stream")
-	h.Set("Content-Disposition", `attachment; filename="`+partName(r, part, "bin")+`"`)
+	h.Set("Content-Disposition", `attachment; filename="`+partName(r, seq, part, "bin")+`"`)
 	h.Set("Content-Length", strconv.Itoa(len(b)))
 	if r.Method == http.MethodHead {
 		return nil

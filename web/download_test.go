@@ -91,7 +91,7 @@ func TestDownloadWhole(t *testing.T) {
 		t.Errorf("%v, %x, %q", err, is.Header().Payload(), is.Body())
 	}
 	f.get("/m/3/message.zip").want(http.StatusNotFound)
-	if page := f.get("/m/2", "Accept", "text/html").want(http.StatusOK); !bytes.Contains(page.body,
+	if page := f.get("/m/2", "Accept", "text/html").byNumber().want(http.StatusOK); !bytes.Contains(page.body,
 		[]byte(`href="/m/2/message.zip"`)) {
 		t.Error("the page does not offer it")
 	}

@@ -41,8 +41,6 @@ var (
 	errNotWebsocket = errors.New("web: not a websocket handshake")
 	errOrigin       = errors.New("web: foreign origin")
 	errForeign      = errors.New("web: fetched by another site")
-	errStillReading = fmt.Errorf("web: the message of a link may not have been read yet: %w", archive.ErrNotYet)
-	errEarlierRun   = errors.New("web: the message of a link is not kept")
 	errNotAlike     = errors.New("web: no message alike")
 	errNoQueues     = errors.New("web: nobody can be asked which queues there are")
 	errNoPick       = errors.New("web: nothing can be opened from the page")
@@ -104,11 +102,13 @@ func (s *Server) statusTable() []struct {
 		{params.ErrForgotten, http.StatusGone,
 			"This link refers to a long filter that is no longer cached: enter it again."},
 		{params.ErrCursorExpired, http.StatusGone,
-			"The cursor of this sorted list has expired: start again from the first page."},
-		{errStillReading, http.StatusNotFound,
+			"The cursor of this list has expired: start again from the first page."},
+		{sources.ErrStillReading, http.StatusNotFound,
 			"This message has not been read yet. The queue is still being read."},
-		{errEarlierRun, http.StatusGone,
-			"This link is from an earlier run of the explorer, and its message is no longer stored."},
+		{sources.ErrGone, http.StatusGone,
+			"This link is from an earlier run, and its message is no longer stored. It may have left its queue."},
+		{sources.ErrAmbiguous, http.StatusConflict,
+			"This link is from an earlier run, and fits several messages. They may differ in what it does not cover, such as redacted or cut parts."},
 		{archive.ErrEvicted, http.StatusGone,
 			"This message has been evicted to free memory for newer ones."},
 		{sources.ErrNoSource, http.StatusNotFound,

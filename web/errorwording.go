@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/live"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // errorWording is the title of an error page, and the section of the manual that it links to.
@@ -27,7 +28,8 @@ func wordingOf(err error) errorWording {
 		{errNoActions, "Actions are disabled", actions},
 		{gate.ErrRole, "Only for operators", "single-sign-on#roles"},
 		{access.ErrAudit, "The audit log cannot be written", "single-sign-on#the-audit-log"},
-		{errStillReading, "Looking for the message", ""},
+		{sources.ErrStillReading, "Looking for the message", ""},
+		{sources.ErrAmbiguous, "Which message?", ""},
 		{errToken, "This page is out of date", ""},
 		{errPick, "This queue cannot be read", "sources"},
 		{errNoPick, "Opening queues is disabled", "sources"},

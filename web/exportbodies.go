@@ -90,7 +90,7 @@ func announce(count sources.BodyCount) url.Values {
 
 	values := url.Values{address.CutBodies: {"0"}}
 	if count.OldestSpare.Seq != 0 {
-		values.Set(address.WholeBody, address.Key(count.OldestSpare).String())
+		values.Set(address.WholeBody, address.Key{Source: count.OldestSpare.Source, Seq: count.OldestSpare.Seq}.String())
 	}
 	return values
 }

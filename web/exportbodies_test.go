@@ -57,7 +57,7 @@ func TestADownloadKeepsToItsAnnouncement(t *testing.T) {
 	f.addBodies(1, 10)
 	f.exportsLines(whole, 5)
 	f.get("/cut-bodies?" + whole).want(http.StatusNoContent)
-	f.get("/m/1").wantText("message.zip?cut=0")
+	f.get("/m/1").byNumber().wantText("message.zip?cut=0")
 
 	f.addBodies(1, 1<<20)
 	for _, path := range []string{"/export.jsonl", "/export.zip", "/export.pcapng", "/export.parquet", "/m/1/message.zip"} {

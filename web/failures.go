@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/failures"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/internal/params"
@@ -79,7 +78,7 @@ func findFailures(ctx context.Context, req *params.Request, q sources.Query, exp
 
 func groupOf(c *sources.CauseOverview) failures.Group {
 	g := failures.Group{
-		Cause: c.Cause, Text: c.Text, Timeline: c.Timeline, Publishers: c.Publishers, Example: address.Key(c.Example),
+		Cause: c.Cause, Text: c.Text, Timeline: c.Timeline, Publishers: c.Publishers,
 		Trend:     failures.Trend{Since: c.Since, Until: c.Until, Factor: c.Factor, New: c.New, Ended: c.Ended},
 		Explained: failures.Part{Queues: c.Explained.Queues, Count: c.Explained.Count, During: c.Explained.During},
 		Common:    len(c.Explanations) == 0,

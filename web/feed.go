@@ -69,7 +69,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		return params.Invalid("format", "The parameter format must be flat or version, or be left out.")
 	}
 	view, together := req.View, req.Together
-	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r)})
+	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r), mayAct: s.mayAct(r)})
 	defer s.parts.close(page)
 	drawn := page.req
 	drawn.Telling = req.Telling
@@ -170,6 +170,7 @@ type feedKey struct {
 type feedState struct {
 	searching bool // when the feed began
 	mayCopy   bool
+	mayAct    bool
 }
 
 // livePage is the newest drawing for one address.
@@ -260,7 +261,12 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	var buf bytes.Buffer
 	v := req.View.Now()
 	frame := shell.Frame{Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now, NoFailures: s.failed.None(v)}
-	if err := shell.StatusStrip(frame).Render(s.withCopyRight(ctx, page.key.mayCopy), &buf); err != nil {
+	frame.Holds = acting.Holds(s.cfg.Actions, v, s.base)
+	rights := s.withCopyRight(ctx, page.key.mayCopy)
+	if page.key.mayAct {
+		rights = shell.WithOperator(rights)
+	}
+	if err := shell.StatusStrip(frame).Render(rights, &buf); err != nil {
 		return st, err
 	}
 	st.HTML = buf.String()

@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"errors"
 	"context"
 	"net/http"
 	"strings"
@@ -16,6 +17,19 @@ import (
 // parsePage parses a request for a page. A backlog arrives all at once, so its pages show when
 // its messages failed, unless the URL chooses a clock or a time of receipt.
 func (s *Server) parsePage(r *http.Request) (params.Request, error) {
+	req, err := s.parseWithDefaults(r)
+	if !errors.Is(err, params.ErrCursorExpired) {
+		return req, err
+	}
+
+	first := r.Clone(r.Context())
+	first.URL.RawQuery = withoutCursors(r.URL.Query()).Encode()
+	req, err = s.parseWithDefaults(first)
+	req.Rewound = true
+	return req, err
+}
+
+func (s *Server) parseWithDefaults(r *http.Request) (params.Request, error) {
 	r, req, err := s.parseTyped(r)
 	values := r.URL.Query()
 	_, isAge := spelled.Duration(cmp.Or(values.Get("last"), values.Get("from")))

@@ -30,6 +30,9 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	limit := s.kindsLimit(&req)
 	req.Query = omittingNoTime(req.Query)
 	of, against, err := sides(&req)
+	if err == nil {
+		err = countAsListed(&req, &of, against)
+	}
 	if err != nil {
 		return err
 	}
@@ -44,7 +47,7 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 		Width: found.Width,
 	}
 	p.Title, p.Section, p.Agreed = "Breakdown", shell.SectionBreakdown, req.View.Agreed()
-	p.Groups, p.More = kinds.Group(kindsOf(found), p.Compared)
+	p.Groups, p.More = kinds.Group(kindsOf(req.View, found), p.Compared)
 	if against != nil {
 		changes, err := req.View.ChangesOf(r.Context(), of, *against, limit)
 		if err != nil {
@@ -121,7 +124,7 @@ func changesOf(found sources.Changes) kinds.Changes {
 	return c
 }
 
-func kindsOf(found sources.Kinds) []kinds.Kind {
+func kindsOf(v sources.View, found sources.Kinds) []kinds.Kind {
 	var all []kinds.Kind
 	for _, k := range found.Kinds {
 		one := kinds.Kind{
@@ -129,7 +132,7 @@ func kindsOf(found sources.Kinds) []kinds.Kind {
 			Tally: kinds.Tally{
 				Count: k.Count, Against: k.Against, Damaged: k.Damaged, First: k.First, Last: k.Last, Bars: k.Bars,
 			},
-			Example: address.Key(k.Example), Shaped: k.Shape != nil,
+			Example: address.Key(v.RefOf(k.Example)), Shaped: k.Shape != nil,
 		}
 		if k.Shape != nil {
 			one.Fields, one.Broken = slices.Clone(k.Shape.Fields), k.Shape.Damaged

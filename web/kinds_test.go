@@ -129,7 +129,7 @@ func TestKindsLead(t *testing.T) {
 	if got := f.get(links[0]).want(http.StatusOK).rows(); len(got) != 13 { // 6, 8, 9 … 19
 		t.Errorf("%s leads to %v", links[0], got)
 	}
-	if want := "/m/19?from=2026-03-01T12%3A00%3A05Z&q=tenant"; links[1] != want {
+	if want := "/m/19?from=2026-03-01T12%3A00%3A05Z&q=tenant"; withoutStamps(links[1]) != want {
 		t.Errorf("the example is %s, want %s", links[1], want)
 	}
 	f.get("/kinds?against=" + url.QueryEscape("a b")).want(http.StatusBadRequest).wantText("compare with")

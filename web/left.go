@@ -33,6 +33,27 @@ func hideLeft(req *params.Request) {
 	}
 }
 
+// countAsListed makes a request, and further queries for its page, leave out what its list does. A query may be nil.
+func countAsListed(req *params.Request, queries ...*sources.Query) (err error) {
+	hidesLeft := !asksForPast(req)
+	hideLeft(req)
+
+	for _, q := range queries {
+		if q == nil {
+			continue
+		}
+		if req.Source == "" {
+			if q.Filter, err = req.View.CountingOnce(q.Filter); err != nil {
+				return err
+			}
+		}
+		if hidesLeft {
+			q.Filter, _ = withoutLeft(req, q.Filter)
+		}
+	}
+	return nil
+}
+
 // asksForPast reports whether a list is about what has passed through a queue: a message trace, a search for a text,
 // or the traffic of a work queue.
 func asksForPast(req *params.Request) bool {

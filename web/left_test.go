@@ -37,3 +37,26 @@ func TestShowingAndHidingWhatLeftKeepsTheFilter(t *testing.T) {
 		}
 	}
 }
+
+func TestBreakdownCountsAsTheListDoes(t *testing.T) {
+	f := newFixture(t, func(c *Config, _ *archive.Config) {
+		c.Sources[0].Status = func() source.Status { return source.Status{Mode: source.Peek, State: source.Consuming, Left: 2} }
+	})
+	for range 19 {
+		f.add(message{headers: table("tenant", "acme")})
+	}
+	f.archive.MarkLeft(func(seq uint64) bool { return seq <= 2 })
+
+	for list, want := range map[string]string{
+		"/?view=list":        "17",
+		"/?q=tenant":         "17",
+		"/?left=1":           "19",
+		"/?q=search(acme)":   "19",
+		"/?q=%24left%3Dtrue": "2",
+	} {
+		link, _ := attr(find(f.get(list).html(), "id", "kinds"), "href")
+		if got := text(find(find(f.get(link).html(), "class", "group"), "class", "n")); got != want {
+			t.Errorf("the Breakdown of %s has %q, want %s", list, got, want)
+		}
+	}
+}

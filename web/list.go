@@ -82,7 +82,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 		Total: p.Broker.Kept.Messages, Last: req.CursorAbove(req.View.End()), Sourced: req.Together,
 	}
 	if !selected.IsZero() {
-		p.List.Selected = address.Key(req.View.Key(selected))
+		p.List.Selected = params.Key(req.View, selected)
 	}
 	if req.FilterErr != nil {
 		err := showFilterError(ctx, &p, req)
@@ -100,7 +100,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	if err != nil {
 		return p, err
 	}
-	p.Links.State.Before = req.Before
+	p.Links.State.Before = cmp.Or(req.SortedPage, req.Before)
 	s.showWindow(ctx, &p, &req, &w)
 	err = s.showSummary(ctx, &p, req, w.found)
 	if !s.cfg.NoExports {
@@ -139,20 +139,24 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 		p.Bar.StepsURL = p.Links.Follow(req.Q)
 	}
 	w.setCursors(l, req)
+	if req.Query.Order != nil {
+		s.setSortedCursors(ctx, l, req, w)
+	}
 	switch {
 	case req.Steps:
 		l.Steps = params.MaxSteps
 	case l.Incomplete && req.Query.Order != nil:
-		l.Search = &listing.Search{Onward: withLayout(p.Links.Onward("", 0), req)}
+		l.Search = &listing.Search{Onward: withLayout(p.Links.Onward(req.SortedPage, 0), req)}
 	case l.Incomplete && l.Older != "" && !l.Cut && !req.Query.Ascending:
 		l.Search, l.Ahead = s.search(ctx, req, w.found.Next, len(w.shown))
 	}
 	if len(w.found.Messages) == 0 {
-		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != ""
+		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != "" || req.SortedPage != ""
 	}
 	if matched := len(w.found.Messages) > 0; matched || (l.Empty == listing.EmptyNoMatch && l.Search == nil) {
 		l.Notes = offersAndHints(searchOffers(ctx, req, matched), hints(ctx, req, sources.Outcome{Matched: matched, Decided: w.found.Damaged == 0}))
 	}
+	l.Rewound = req.Rewound
 }
 
 // showSummary fills in what the page says about all matches: chart, facet, names and count.
@@ -238,7 +242,7 @@ func emptyReason(v sources.View, req params.Request) listing.EmptyReason {
 	switch {
 	case v.Kept() == 0:
 		return listing.EmptyNoMessages
-	case req.Query.Under != nil && !v.Reaches(req.Query.Under):
+	case req.SortedPage != "", req.Query.Under != nil && !v.Reaches(req.Query.Under):
 		return listing.EmptyEndOfList
 	}
 	return listing.EmptyNoMatch

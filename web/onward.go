@@ -21,7 +21,7 @@ func (s *Server) search(ctx context.Context, req *params.Request, next sources.P
 	p := req.View.Searched(req.Query, next)
 	var ahead []address.Key
 	for _, m := range req.View.WholeWords(ctx, req.Query, next) {
-		ahead = append(ahead, address.Key(req.View.Key(m)))
+		ahead = append(ahead, params.Key(req.View, m))
 	}
 	return &listing.Search{
 		Looked: p.Looked, All: p.All, Back: p.Back,
@@ -82,12 +82,13 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 		Rows: rows, Total: p.Broker.Kept.Messages, Sourced: req.Together, Empty: listing.EmptyNoMatch,
 	}
 	switch {
-	case req.Query.Order != nil: // there is no next page
+	case req.Query.Order != nil:
 		p.List.Incomplete = !found.Complete
+		s.setSortedCursors(r.Context(), &p.List, &req, &listWindow{found: found, shown: shown})
 	case len(shown) < len(found.Messages):
-		p.List.Older = req.CursorBelow(req.View.Lowest(shown, from))
+		p.List.Older = besideLast(req.CursorBelow(req.View.Lowest(shown, from)), req.View, shown)
 	case found.Next != nil:
-		p.List.Older = req.CursorBelow(found.Next)
+		p.List.Older = besideLast(req.CursorBelow(found.Next), req.View, shown)
 		if len(shown) < req.Query.Limit {
 			p.List.Search, p.List.Ahead = s.search(r.Context(), &req, found.Next, int(have)+len(shown))
 		}

@@ -5,10 +5,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
+	"slices"
 	"strconv"
 
 	"github.com/go-chi/chi/v5"
@@ -38,7 +37,7 @@ import (
 func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.parsePage(r)
 	if s.isFromStaleList(r, &req, err) {
-		w.Header().Set("Hx-Refresh", "true")
+		w.Header().Set("Hx-Redirect", s.base+s.relative(r.URL.EscapedPath())+"?"+r.URL.RawQuery)
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
@@ -49,9 +48,13 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		redirect(w, to)
 		return nil
 	}
-	m, ok, err := s.linked(w, r, req)
-	if !ok {
+	m, err := params.Message(req.View, r)
+	if err != nil {
 		return err
+	}
+	if asked, _ := strconv.ParseUint(chi.URLParam(r, "seq"), 10, 64); asked != m.Seq() {
+		http.Redirect(w, r, s.renumbered(r, params.Key(req.View, m)), http.StatusFound) // #nosec G710 -- a path of this site
+		return nil
 	}
 	if wantsCopy(r) {
 		text, ok := copiedPart(m, s.factsOf(req.View, m), req.DialectOf(m), r.URL.Query().Get("part"), req.At)
@@ -101,7 +104,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		Now:      p.Now,
 		TraceURL: s.cfg.TraceURL,
 		FrameMax: s.frameMax(req.View, m),
-		Print:    printed(m),
+		Siblings: siblings(req.View, shown),
 		BodyHint: s.cfg.Remedies.Body,
 		MoreBody: r.URL.Query().Get("more") == "1",
 		Names:    queueNames(req.View, m),
@@ -195,12 +198,14 @@ func queueNames(v sources.View, m archive.Message) []archive.KeyCount {
 // factsOf is everything that is kept of m. It counts as one full decode.
 func (s *Server) factsOf(from sources.View, m archive.Message) facts.Message {
 	s.fullDecodes.Add(1)
+	ref := from.Ref(m)
 	m = m.Unwrapped()
 	encoded, ok := m.HeaderTable()
 	h := m.Header()
 	v := facts.Message{
-		Source:        from.Key(m).Source,
+		Source:        ref.Source,
 		Seq:           m.Seq(),
+		Fingerprint:   ref.Fingerprint,
 		Received:      m.Received(),
 		DeliveryTag:   m.DeliveryTag(),
 		Redelivered:   m.Redelivered(),
@@ -245,6 +250,19 @@ func (s *Server) counterpart(v sources.View, m facts.Message) *facts.Message {
 	return &as
 }
 
+// siblings returns the keys of the messages that the passage of m names.
+func siblings(v sources.View, m facts.Message) map[uint64]address.Key {
+	if m.Passage == nil {
+		return nil
+	}
+
+	keys := map[uint64]address.Key{}
+	for _, seq := range slices.Concat(m.Passage.Published, m.Passage.Delivered, m.Passage.Returned) {
+		keys[seq] = address.Key(v.RefOf(sources.Key{Source: m.Source, Seq: seq}))
+	}
+	return keys
+}
+
 // properties lists what is set in a content header, and says why the list ends
 // early; "": it does not.
 func properties(h wire.ContentHeader) (list []wire.Property, damage string) {
@@ -264,7 +282,7 @@ func neighbours(
 ) (older, newer address.Key) {
 	v := req.View
 	for i, r := range rows {
-		if r.Key() != address.Key(v.Key(m)) {
+		if r.Seq != m.Seq() || r.Source != v.Key(m).Source {
 			continue
 		}
 		if i > 0 {
@@ -276,60 +294,24 @@ func neighbours(
 	}
 	if older.Seq == 0 {
 		if other := v.Adjacent(ctx, req.Query, m, true); !other.IsZero() {
-			older = address.Key(v.Key(other))
+			older = params.Key(v, other)
 		}
 	}
 	if newer.Seq == 0 {
 		if other := v.Adjacent(ctx, req.Query, m, false); !other.IsZero() {
-			newer = address.Key(v.Key(other))
+			newer = params.Key(v, other)
 		}
 	}
 	return older, newer
 }
 
-// aPrint is what a link carries of the content of its message, see [archive.Message.Print].
-var aPrint = regexp.MustCompile(`^[0-9a-f]{8}$`)
-
-// linked is the message that r asks for: the one with the number in its path or, where the link has
-// a print, the one with that print. If that has another number, the answer redirects to it, and ok
-// is false. A link that is from an earlier run of the explorer never shows another message.
-func (s *Server) linked(
-	w http.ResponseWriter, r *http.Request, req params.Request,
-) (m archive.Message, ok bool, err error) {
-	m, err = params.Message(req.View, r)
-	want := r.URL.Query().Get("f")
-	switch {
-	case want == "" && errors.Is(err, archive.ErrNotYet) && isReadingBacklog(req.View):
-		return m, false, errStillReading
-	case want == "":
-		return m, err == nil, err
-	case !aPrint.MatchString(want):
-		return m, false, params.Invalid("f", "The checksum in a link must be eight hexadecimal digits.")
-	case err != nil && !errors.Is(err, archive.ErrEvicted) && !errors.Is(err, archive.ErrNotYet):
-		return m, false, err
-	case err == nil && printed(m) == want:
-		return m, true, nil
-	}
-	source := chi.URLParam(r, "source")
-	found, in := req.View.Printed(r.Context(), source, func(m archive.Message) bool { return printed(m) == want })
-	switch {
-	case !in && errors.Is(err, archive.ErrEvicted):
-		return m, false, err // which may be why
-	case !in && isReadingBacklog(req.View):
-		return m, false, errStillReading
-	case !in:
-		return m, false, errEarlierRun
-	}
-	http.Redirect(w, r, s.renumbered(r, address.Key(req.View.Key(found)), want), http.StatusFound) // #nosec G710 -- a path of this site
-	return found, false, nil
-}
-
 // renumbered is the URL of r for the number that its message has now. It keeps the filter, the columns and the tab.
-func (s *Server) renumbered(r *http.Request, k address.Key, print string) string {
-	link := address.Links{Base: s.base}.Printed(k, print)
+func (s *Server) renumbered(r *http.Request, k address.Key) string {
+	link := address.Links{Base: s.base}.Permalink(k)
 
 	kept := withoutCursors(r.URL.Query())
-	kept.Del("f")
+	kept.Del(address.Fingerprint)
+	kept.Del(address.Seen)
 	if len(kept) == 0 {
 		return link
 	}
@@ -342,12 +324,3 @@ func withoutCursors(values url.Values) url.Values {
 	values.Del("after")
 	return values
 }
-
-// isReadingBacklog reports whether a message that is not stored may be about to arrive.
-func isReadingBacklog(v sources.View) bool {
-	status := v.Status()
-	return status.Loading() && !status.Rereading()
-}
-
-// printed is the print of a message as links have it.
-func printed(m archive.Message) string { return fmt.Sprintf("%08x", m.Print()) }

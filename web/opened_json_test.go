@@ -154,7 +154,7 @@ func TestBytesHaveTheirLengthAndMarkTheirCut(t *testing.T) {
 func TestTheMainDownloadOfAMessageWithoutHeadersIsItsBody(t *testing.T) {
 	f := fixtureWith(t, []message{{body: []byte("plain")}, {headers: table("a", "b"), body: []byte("plain")}})
 	for link, want := range map[string]string{"/m/1": "/m/1/body.bin", "/m/2": "/m/2/headers.bin"} {
-		if got, _ := attr(find(f.get(link).html(), "id", "download"), "href"); got != want {
+		if got, _ := attr(find(f.get(link).byNumber().html(), "id", "download"), "href"); got != want {
 			t.Errorf("%s: got %q, want %q", link, got, want)
 		}
 	}

@@ -32,6 +32,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 		Heartbeat:          s.cfg.Pick != nil,
 		PlanCountsDelivery: s.cfg.Actions != nil && acting.PlanCountsDelivery(req.View),
 		NoFailures:         s.failed.None(req.View),
+		Holds:              acting.Holds(s.cfg.Actions, req.View, s.base),
 
 		Links:     s.links(req),
 		Assets:    s.assets,
@@ -67,7 +68,10 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	if lacksMessage(f.Err) {
 		problem.URL = frame.Links.MessageList()
 	}
-	frame.Reload = errors.Is(f.Err, errStillReading)
+	if ambiguous, ok := errors.AsType[*sources.AmbiguousError](f.Err); ok {
+		offerCandidates(problem, ambiguous, frame.Links)
+	}
+	frame.Reload = errors.Is(f.Err, sources.ErrStillReading)
 	frame.Title = problem.Title
 	page := views.ErrorPage(frame, problem)
 	if wantsPart(r) {
@@ -81,7 +85,22 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 
 // lacksMessage reports whether only the message of a URL is missing, so that its queue and its filter still hold.
 func lacksMessage(err error) bool {
-	return errors.Is(err, errEarlierRun) || errors.Is(err, archive.ErrEvicted) || errors.Is(err, archive.ErrNotYet)
+	return errors.Is(err, sources.ErrGone) || errors.Is(err, sources.ErrAmbiguous) ||
+		errors.Is(err, archive.ErrEvicted) || errors.Is(err, archive.ErrNotYet)
+}
+
+// offerCandidates links to the messages that a link may have meant.
+func offerCandidates(p *kit.Problem, ambiguous *sources.AmbiguousError, links address.Links) {
+	links.State.Before = ""
+	links.State.After = ""
+	for _, one := range ambiguous.Nearest {
+		text := "Message " + kit.Num(one.Ref.Seq) + ", routing key " + cmp.Or(one.RoutingKey, `""`)
+		p.Choices = append(p.Choices, kit.Choice{Text: text, URL: links.Message(address.Key(one.Ref))})
+	}
+
+	if ambiguous.Count > len(p.Choices) {
+		p.Hint = "Of " + kit.Num(ambiguous.Count) + ", these are nearest to the link's number."
+	}
 }
 
 // problem says what f means and what to do about it.
@@ -103,7 +122,7 @@ func (s *Server) problem(v sources.View, f failure, zone *time.Location) *kit.Pr
 			p.Title = "Forgotten"
 			break
 		}
-		if errors.Is(f.Err, errEarlierRun) {
+		if errors.Is(f.Err, sources.ErrGone) {
 			p.Title = "From an earlier run"
 			break
 		}
@@ -178,8 +197,10 @@ func (s *Server) overview() []listing.Source {
 
 // links are those of a page that shows what req asks for.
 func (s *Server) links(req *params.Request) address.Links {
+	state := req.State
+	state.Before = cmp.Or(req.SortedPage, state.Before)
 	return address.Links{
-		Base: s.base, Source: req.Source, State: req.State, Scope: req.Scope,
+		Base: s.base, Source: req.Source, State: state, Scope: req.Scope,
 		HomeRedirects: s.cfg.FirstMessages != "" || s.cfg.FirstFailures != "" || s.cfg.OfDeadLetters,
 	}
 }

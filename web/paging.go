@@ -26,8 +26,8 @@ type listWindow struct {
 // findWindow runs the query of req and renders as many rows as fit. It moves the cursors of req if
 // they would miss the selected message, or give a short page at the newest end.
 func (f fitting) findWindow(ctx context.Context, req *params.Request, selected archive.Message) (listWindow, error) {
-	if req.Query.Order != nil { // a sorted page has the first of all matches
-		req.DropCursors()
+	if req.Query.Order != nil { // a sorted list has all matches
+		req.DropBounds()
 	}
 	w, err := f.fetch(ctx, req)
 	atNewest := req.Query.Order == nil && req.Before == "" && !req.Query.Ascending
@@ -36,7 +36,7 @@ func (f fitting) findWindow(ctx context.Context, req *params.Request, selected a
 		return w, err
 	case atNewest && !selected.IsZero() && !contains(w.shown, selected):
 		req.Query.Under = req.View.Above(selected)
-		req.Before = req.CursorBelow(req.Query.Under)
+		req.Before = req.CursorBelow(req.Query.Under).Beside(params.Key(req.View, selected))
 		f.links.State.Before = req.Before // or closing a message would leave these rows under the URL of the newest
 		return f.fetch(ctx, req)
 	case req.Query.Ascending && !req.Steps && len(w.found.Messages) < req.Query.Limit && !w.cut():
@@ -75,7 +75,8 @@ func (w *listWindow) setCursors(l *listing.List, req *params.Request) {
 	if req.Steps {
 		if (w.found.Next != nil || w.cut()) && len(w.shown) > 0 {
 			// The next page begins with the last one of this page, so that no step is left out.
-			l.Later = req.CursorAbove(v.Highest(w.shown[:max(len(w.shown)-1, 1)], start))
+			passed := w.shown[:max(len(w.shown)-1, 1)]
+			l.Later = req.CursorAbove(v.Highest(passed, start)).Beside(params.Key(v, passed[len(passed)-1]))
 		}
 		return
 	}
@@ -86,9 +87,24 @@ func (w *listWindow) setCursors(l *listing.List, req *params.Request) {
 	} else if w.found.Next != nil {
 		l.Older = req.CursorBelow(w.found.Next)
 	}
+	l.Older = besideLast(l.Older, v, w.shown)
 	if (req.Before != "" || req.Query.Ascending) && len(w.shown) > 0 {
-		l.Newer = req.CursorAbove(v.Highest(w.shown, start))
+		l.Newer = req.CursorAbove(v.Highest(w.shown, start)).Beside(params.Key(v, w.shown[0]))
 	}
+}
+
+// besideLast anchors a cursor at the last of the messages shown, if there is one.
+func besideLast(c address.Cursor, v sources.View, shown []archive.Message) address.Cursor {
+	if len(shown) == 0 {
+		return c
+	}
+	return c.Beside(params.Key(v, shown[len(shown)-1]))
+}
+
+// setSortedCursors is setCursors for a sorted list.
+func (s *Server) setSortedCursors(ctx context.Context, l *listing.List, req *params.Request, w *listWindow) {
+	l.Newer, l.Older = s.params.SortedPages(ctx, req, &w.found, len(w.shown))
+	l.NewerIsLatest = req.SortedPage != "" && l.Newer == ""
 }
 
 // maxRowsBytes is how much of a page its rows take, drawn.

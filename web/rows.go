@@ -53,10 +53,11 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 	shown := m.Unwrapped()
 	encoded, _ := shown.HeaderTable()
 	marks := shown.Marks()
-	k := v.Key(m)
+	k := v.Ref(m)
 	r := listing.Row{
 		Source:      k.Source,
 		Seq:         k.Seq,
+		Fingerprint: k.Fingerprint,
 		Received:    m.Received(),
 		Exchange:    shown.Exchange(),
 		RoutingKey:  shown.RoutingKey(),

@@ -17,18 +17,19 @@ func TestAMessageIsNotShownBesideStaleRows(t *testing.T) {
 		run, _ = attr(find(f.get("/s/late/").html(), "id", "live"), "data-run")
 		return run
 	}
-	beside := func(run string) *response { return f.get("/s/late/m/1", "HX-Request", "true", runHeader, run) }
+	const link = "/s/late/m/1?tab=body"
+	beside := func(run string) *response { return f.get(link, "HX-Request", "true", runHeader, run) }
 
 	first := open()
-	beside(first).want(http.StatusNotFound).wantHeader("Hx-Refresh", "")
-	beside("2020-01-01T00:00:00Z").wantHeader("Hx-Refresh", "true")
+	beside(first).want(http.StatusNotFound).wantHeader("Hx-Redirect", "")
+	beside("2020-01-01T00:00:00Z").wantHeader("Hx-Redirect", link)
 
 	f.sources.Remove("late")
-	beside(first).wantHeader("Hx-Refresh", "true")
+	beside(first).wantHeader("Hx-Redirect", link)
 
 	second := open()
-	beside(first).wantHeader("Hx-Refresh", "true")
-	beside(second).wantHeader("Hx-Refresh", "")
+	beside(first).wantHeader("Hx-Redirect", link)
+	beside(second).wantHeader("Hx-Redirect", "")
 }
 
 func TestLinksToTheListAvoidAFirstPage(t *testing.T) {

@@ -105,13 +105,13 @@ func TestSeveralSources(t *testing.T) {
 	if rows := page.rows(); len(rows) != 50 || rows[0] != "payments.dlq:65" || rows[49] != "orders:41" {
 		t.Errorf("rows %v", rows)
 	}
-	page.wantText(`href="/s/payments.dlq/m/65?all=1"`, "3 sources", "audit: No such exchange.",
+	page.byNumber().wantText(`href="/s/payments.dlq/m/65?all=1"`, "3 sources", "audit: No such exchange.",
 		`<a class="button" rel="next" href="/?before=~`)
 	one := f.get("/s/orders/?limit=2").want(http.StatusOK)
 	if rows := one.rows(); fmt.Sprint(rows) != "[orders:65 orders:64]" {
 		t.Errorf("rows of one %v", rows)
 	}
-	one.wantText(`href="/s/orders/m/65?limit=2"`, `href="/s/orders/?before=64&amp;layout=`, `data-url="/s/orders/live?`,
+	one.byNumber().wantText(`href="/s/orders/m/65?limit=2"`, `href="/s/orders/?before=64&amp;layout=`, `data-url="/s/orders/live?`,
 		`href="/s/orders/export.csv`)
 
 	for _, tt := range []struct {
@@ -142,9 +142,9 @@ func TestSeveralSources(t *testing.T) {
 		{"/metrics", 200, `headerglass_messages_held{source="payments.dlq"} 3`},
 		{"/metrics", 200, `headerglass_broker_state{source="audit",state="reconnecting"} 1`},
 	} {
-		t.Run(tt.path, func(t *testing.T) { f.in(t).get(tt.path).want(tt.status).wantText(tt.text) })
+		t.Run(tt.path, func(t *testing.T) { f.in(t).get(tt.path).byNumber().want(tt.status).wantText(tt.text) })
 	}
-	if to := f.get("/diff?m=orders:3&with=older").Header.Get("Location"); to != "/diff?m=orders%3A3&m=orders%3A2" {
+	if to := f.get("/diff?m=orders:3&with=older").byNumber().Header.Get("Location"); to != "/diff?m=orders%3A3&m=orders%3A2" {
 		t.Errorf("the older one is at %s", to)
 	}
 }

@@ -64,8 +64,8 @@ func TestSortedPage(t *testing.T) {
 			if got := fmt.Sprint(r.rows()); got != want {
 				t.Errorf("%s, want %s", got, want)
 			}
-			if find(r.html(), "rel", "next") != nil {
-				t.Error("there is a next page")
+			if more := query != "q=type(n)%3DI&sort=n:asc"; (r.pagerLink("Next") != "") != more {
+				t.Errorf("the link to the next page is %q, want one: %v", r.pagerLink("Next"), more)
 			}
 		})
 	}

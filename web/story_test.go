@@ -50,7 +50,7 @@ func TestFollow(t *testing.T) {
 			t.Errorf("line %d: %q, want %q", i, told[i], text)
 		}
 	}
-	page.wantText(
+	page.byNumber().wantText(
 		`<a href="/diff?m=orders%3A1&amp;m=orders%3A2">compare</a>`, "Oldest first", "newest first",
 		`href="/s/payments.dlq/m/2?after=0&amp;all=1&amp;limit=100&amp;q=id+%3D+%274711%27&amp;steps=1"`,
 	)

@@ -54,12 +54,12 @@ func TestWalkWithoutScripts(t *testing.T) {
 	page = f.get(open).want(http.StatusOK).wantText("acme", "x-death")
 	var downloads []string
 	for n := range page.html().Descendants() {
-		if href, ok := attr(n, "href"); ok && strings.HasSuffix(href, ".bin") && !slices.Contains(downloads, href) {
+		if href, ok := attr(n, "href"); ok && strings.Contains(href, ".bin?") && !slices.Contains(downloads, href) {
 			downloads = append(downloads, href)
 		}
 	}
 	slices.Sort(downloads)
-	if got := fmt.Sprint(downloads); got != "[/m/61/body.bin /m/61/content-header.bin /m/61/headers.bin]" {
+	if got := withoutStamps(fmt.Sprint(downloads)); got != "[/m/61/body.bin /m/61/content-header.bin /m/61/headers.bin]" {
 		t.Fatalf("downloads %s", got)
 	}
 	if got := f.get(downloads[2]).want(http.StatusOK).body; string(got) != string(headers) {

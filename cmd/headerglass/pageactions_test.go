@@ -110,9 +110,9 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	press(t, user.ctx, "Try 5 of 38 messages")
 	eventually.Equal(t, hangTimeout, "the trial is sent", handled.Load, 5)
 	user.open("/failures")
-	user.reads(".reminder", "the rest waits for you")
+	user.reads(".hold", "the rest waits for you")
 	user.audit("reminder")
-	user.hitAmong(".reminder a", "Redrive 38 messages from dlq to orders:")
+	user.hitAmong(".hold a", "Redrive 38 messages from dlq to orders:")
 	user.reads("#trial", "none came back")
 	user.reads(".page-head", "Rejected in orders") // the link has kept the selection
 	if n := handled.Load(); n != 5 {

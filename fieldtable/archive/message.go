@@ -272,8 +272,8 @@ func (m Message) WithRest(rest func(io.Writer) error) (Message, error) {
 // BodySize is the size of the body in octets, as delivered.
 func (m Message) BodySize() uint64 { return m.uint64(recBodySize) }
 
-// Print is the CRC-32C of the content header and the body, as far as they are kept: it tells, all
-// but for certain, whether a message of another run is this one.
+// Print is the CRC-32C of the content header and the body, as far as they are kept. Links that users
+// have saved from earlier releases name their message by it.
 func (m Message) Print() uint32 {
 	table := crc32.MakeTable(crc32.Castagnoli)
 	return crc32.Update(crc32.Checksum(m.Header().Payload(), table), table, m.Body())

@@ -28,6 +28,11 @@ type Choice struct {
 	Matches uint64
 	// Deprecated: Rows are not rendered, because messages are chosen in the list.
 	Rows []Row
+	// Chosen has the fields m, if they select the messages. OnlySeq is the number of the message, if that is only one.
+	Chosen  []string
+	OnlySeq uint64
+	// Notice says why a form has led to this page.
+	Notice string
 	// Incomplete says that a queue may have matches that the page has not stored.
 	Incomplete bool
 	// Refusal says why this page cannot act; it then shows the commands only.
@@ -66,6 +71,10 @@ type Job struct {
 	// Trial is how many of Count go first.
 	Trial int
 	Error string
+	// Abandonable says that leaving the page ends the plan, which would else go on holding the queue.
+	Abandonable bool
+	// AllFailed says that the action has ended without success for any message.
+	AllFailed bool
 	// Restorable is the id in the journal, if the action has taken messages.
 	Restorable string
 
@@ -141,6 +150,8 @@ func (c *Choice) heading() shell.Heading {
 	switch {
 	case c.Queue == "":
 		return h
+	case c.OnlySeq != 0:
+		h.Note = "message " + kit.Num(c.OnlySeq) + " of queue " + c.Queue
 	case len(c.QueueNames) > 1:
 		h.Title, h.Note = "Redrive", kit.Plural(c.Matches, "message")+" of "+kit.Plural(len(c.QueueNames), "queue")
 	default:
@@ -180,6 +191,9 @@ func queuePhrase(preposition string, queues []string) string {
 
 func (j *Job) heading() shell.Heading {
 	h := shell.Heading{Title: j.title(), Back: j.Back}
+	if j.Abandonable {
+		h.Back.Form = "leave"
+	}
 	if len(j.Brokers) > 0 {
 		h.Note = "on " + strings.Join(j.Brokers, "; ")
 	}

@@ -66,6 +66,9 @@ func (l Links) Actions() string {
 	return l.urlOn(l.list(PathActions), s, OnActions)
 }
 
+// ActionsOn is the page on which one message is redriven, moved or deleted.
+func (l Links) ActionsOn(k Key) string { return WithParameter(l.Actions(), "m", k.Stamped()) }
+
 // Activity is the page of the journal.
 func (l Links) Activity() string { return l.Base + PathActivity }
 

@@ -1,12 +1,19 @@
 package address
 
-import "strconv"
+import (
+	"strconv"
+	"strings"
+)
 
 // Key names a message. Sequence numbers are a source's own. Source is empty where there is one
 // source only.
 type Key struct {
 	Source string
 	Seq    uint64
+	// Fingerprint and Received, in Unix milliseconds, find the message when its number has changed.
+	// Without them, the key means whichever message has the number.
+	Fingerprint string
+	Received    int64
 }
 
 // String is the key as parameters have it: "5", or "orders:5".
@@ -28,11 +35,35 @@ func At(seq uint64) Cursor { return Cursor(number(seq)) }
 
 // Seq is the sequence number that c is; 0 where it is none.
 func (c Cursor) Seq() uint64 {
-	seq, err := strconv.ParseUint(string(c), 10, 63)
+	seq, err := strconv.ParseUint(c.Place(), 10, 63)
 	if err != nil {
 		return 0
 	}
 	return seq
+}
+
+// anchorSign separates a place from its anchor.
+const anchorSign = "!"
+
+// Beside returns c with an anchor: the last message that a page showed before c. A place consists of
+// numbers, so only the anchor tells where to go on when the messages have been numbered anew.
+func (c Cursor) Beside(anchor Key) Cursor {
+	if c == "" {
+		return ""
+	}
+	return c + Cursor(anchorSign+anchor.Stamped())
+}
+
+// Place is c without its anchor.
+func (c Cursor) Place() string {
+	place, _, _ := strings.Cut(string(c), anchorSign)
+	return place
+}
+
+// Anchor returns what Beside has added.
+func (c Cursor) Anchor() (anchor Key, ok bool) {
+	_, text, _ := strings.Cut(string(c), anchorSign)
+	return ParseKey(text)
 }
 
 // maxCursor bounds a cursor, in bytes: 64 sources with long numbers take less.
@@ -43,7 +74,11 @@ func readCursor(c *Cursor, v string) bool {
 	if v == "0" {
 		return true
 	}
-	if _, err := strconv.ParseUint(v, 10, 63); err != nil && v[0] != '~' && !named(v) || len(v) > maxCursor {
+	place := Cursor(v).Place()
+	if _, anchored := Cursor(v).Anchor(); place != v && !anchored {
+		return false
+	}
+	if _, err := strconv.ParseUint(place, 10, 63); err != nil && v[0] != '~' && !named(place) || len(v) > maxCursor {
 		return false
 	}
 	*c = Cursor(v)

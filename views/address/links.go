@@ -305,17 +305,16 @@ func (l Links) AutomaticColumns() string {
 // message is the path of a message. Beside the list of all sources it says so in q.
 func (l Links) message(q *State, k Key) string {
 	q.All = k.Source != "" && l.Source == ""
+	q.message = k
 	return messagePath(k)
 }
 
 // Message is a message beside the current list.
 func (l Links) Message(k Key) string { return l.Messages()(k) }
 
-// Printed is a message by itself, to be passed on: it is this one or none, also when the explorer
+// Permalink is a message by itself, to be passed on: it is this one or none, also when the explorer
 // has been started again and the number means another message.
-func (l Links) Printed(k Key, print string) string {
-	return l.Base + messagePath(k) + "?f=" + print
-}
+func (l Links) Permalink(k Key) string { return stamped(l.Base+messagePath(k), k) }
 
 // Messages is Message for many messages.
 func (l Links) Messages() func(k Key) string {
@@ -333,7 +332,7 @@ func (l Links) Messages() func(k Key) string {
 		if k.Source != "" {
 			state = states[1]
 		}
-		return l.Base + messagePath(k) + state
+		return stamped(l.Base+messagePath(k)+state, k)
 	}
 }
 
@@ -364,7 +363,7 @@ func (l Links) Form(k Key) string {
 func (l Links) HiddenFields(without ...string) [][2]string {
 	l.State.All = l.Open.Source != "" && l.Source == ""
 	l.State.Layout = cmp.Or(l.Layout, l.State.Layout)
-	fields := l.State.HiddenFields(without...)
+	fields := append(l.State.HiddenFields(without...), l.Open.fields()...)
 	pasted, err := url.ParseQuery(l.Pasted)
 	if err != nil {
 		return fields
@@ -432,6 +431,7 @@ func (l Links) KindsForm() string { return l.Base + l.list(PathKinds) }
 func (l Links) KindsFields(without ...string) [][2]string {
 	s := State{Q: l.State.Q, Key: l.State.Key, Zone: l.State.Zone, From: l.State.From, To: l.State.To}
 	s.Dialect, s.Since, s.Against, s.Clock = l.State.Dialect, l.State.Since, l.State.Against, l.State.Clock
+	s.Left = l.State.Left
 	return s.HiddenFields(without...)
 }
 
@@ -457,7 +457,7 @@ func (l Links) LookOn() string { return l.queueForm(l.State.fromStart(), ^Pages(
 func (l Links) Diff(keys ...Key) string {
 	v := url.Values{}
 	for _, k := range keys {
-		v.Add("m", k.String())
+		v.Add("m", k.Stamped())
 	}
 	if l.State.Dialect != "" {
 		v.Set("dialect", l.State.Dialect)
@@ -479,12 +479,12 @@ func (l Links) DiffNext(k Key, older bool) string {
 	if older {
 		with = "older"
 	}
-	return l.Base + PathCompare + "?m=" + url.QueryEscape(k.String()) + "&with=" + with
+	return l.Base + PathCompare + "?m=" + url.QueryEscape(k.Stamped()) + "&with=" + with
 }
 
 // Download is the address of headers.bin, content-header.bin or body.bin.
 func (l Links) Download(k Key, name string) string {
-	return l.Base + messagePath(k) + "/" + name
+	return stamped(l.Base+messagePath(k)+"/"+name, k)
 }
 
 // BodyPrefix is as much of the body as was kept.
@@ -492,7 +492,7 @@ func (l Links) BodyPrefix(k Key) string { return l.Download(k, "body.bin?prefix=
 
 // JSON is the message as typed JSON.
 func (l Links) JSON(k Key) string {
-	return l.Base + sourcePath(k.Source) + messagesJSON + strconv.FormatUint(k.Seq, 10)
+	return stamped(l.Base+sourcePath(k.Source)+messagesJSON+strconv.FormatUint(k.Seq, 10), k)
 }
 
 // Live is the address of the websocket under the current filter, without the cursor. Its rows show

@@ -185,7 +185,7 @@ func TestLinks(t *testing.T) {
 	open := Links{Open: Key{Seq: 7}, State: State{Before: "100", At: 4, Full: true}}
 	all := Links{State: State{Q: "b", Before: "~AQ"}}
 	one := Links{Source: "orders", State: State{Q: "b"}}
-	beside := Links{Open: Key{"orders", 7}, State: State{Q: "b", Before: "~AQ"}}
+	beside := Links{Open: Key{Source: "orders", Seq: 7}, State: State{Q: "b", Before: "~AQ"}}
 	for _, tt := range []struct{ name, got, want string }{
 		{"home", l.Home(), "/explore/"},
 		{"list keeps its place", l.List(), "/explore/?before=100&q=a+%3D+1&tz=Europe%2FBerlin"},
@@ -199,8 +199,8 @@ func TestLinks(t *testing.T) {
 		{"filter", l.Filter(""), "/explore/?tz=Europe%2FBerlin"},
 		{"and", l.And("b"), "/explore/?q=a+%3D+1+AND+b&tz=Europe%2FBerlin"},
 		{"column", l.AddColumn("x"), "/explore/?before=100&cols=x&q=a+%3D+1&tz=Europe%2FBerlin"},
-		{"a message beside all", all.Message(Key{"orders", 7}), "/s/orders/m/7?all=1&before=~AQ&q=b"},
-		{"one beside its own list", one.Message(Key{"orders", 7}), "/s/orders/m/7?q=b"},
+		{"a message beside all", all.Message(Key{Source: "orders", Seq: 7}), "/s/orders/m/7?all=1&before=~AQ&q=b"},
+		{"one beside its own list", one.Message(Key{Source: "orders", Seq: 7}), "/s/orders/m/7?q=b"},
 		{"a page of one", one.Older("7"), "/s/orders/?before=7&q=b"},
 		{"its feed", one.Live(), "/s/orders/live?q=b"},
 		{"its file", one.Export("csv", true), "/s/orders/export.csv?q=b"},
@@ -208,9 +208,9 @@ func TestLinks(t *testing.T) {
 		{"from one to all", one.OfSource(""), "/?q=b"},
 		{"from all to one", all.OfSource("orders"), "/s/orders/?q=b"},
 		{"a column beside all", beside.AddColumn("x"), "/s/orders/m/7?all=1&before=~AQ&cols=x&q=b"},
-		{"bytes of one of several", all.Download(Key{"orders", 7}, "body.bin"), "/s/orders/m/7/body.bin"},
-		{"its JSON", all.JSON(Key{"orders", 7}), "/s/orders/api/messages/7"},
-		{"two of several", all.Diff(Key{"orders", 7}, Key{"dlq", 1}), "/diff?m=orders%3A7&m=dlq%3A1"},
+		{"bytes of one of several", all.Download(Key{Source: "orders", Seq: 7}, "body.bin"), "/s/orders/m/7/body.bin"},
+		{"its JSON", all.JSON(Key{Source: "orders", Seq: 7}), "/s/orders/api/messages/7"},
+		{"two of several", all.Diff(Key{Source: "orders", Seq: 7}, Key{Source: "dlq", Seq: 1}), "/diff?m=orders%3A7&m=dlq%3A1"},
 		{"root", Links{}.Message(Key{Seq: 7}), "/m/7"},
 		{"column beside a message", open.AddColumn("x"), "/m/7?at=4&before=100&cols=x"},
 		{"no column beside a message", open.DropColumn("x"), "/m/7?at=4&before=100"},

@@ -395,7 +395,7 @@ var parameters = [...]Parameter{
 	},
 	{
 		Name: "left", Meaning: "1: with cause, and on pages, also the messages that have left their queue",
-		Pages: onLists | OnFeed | onFiles | OnViews | OnFailures, Values: []string{"1"},
+		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures, Values: []string{"1"},
 		read: func(s *State, v string) bool { s.Left = v == "1"; return s.Left },
 		write: func(s *State) string {
 			if s.Left {
@@ -424,7 +424,8 @@ var parameters = [...]Parameter{
 		Values: []string{"value", "bytes", "body", "formatted", "decompressed"},
 	},
 	{Name: "more", Meaning: "1: 64 KiB of the body in place of 4 KiB", Pages: OnMessage, Values: []string{"1"}},
-	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},
+	{Name: Fingerprint, Meaning: "the fingerprint of the linked message, which finds it under another number", Pages: OnMessage | OnMessageJSON},
+	{Name: Seen, Meaning: "with f: when the message was read, which tells it from those that look the same", Pages: OnMessage | OnMessageJSON},
 	{Name: "run", Meaning: "the id of the server run that rendered the page", Pages: OnFeed},
 	{Name: "m", Meaning: "a message to compare", Pages: OnCompare, Repeats: true},
 	{Name: "of", Meaning: "the source of the messages that are named by a number alone", Pages: OnCompare},

@@ -106,6 +106,8 @@ type State struct {
 
 	earlierFacets []string // see OpenFacets
 
+	message Key // whose URL is being written
+
 	known keyed // a filter whose key need not be made again for each link
 }
 
@@ -234,6 +236,9 @@ func (s *State) fields(pages Pages) []field {
 				fields = append(fields, field{p.Name, v})
 			}
 		}
+	}
+	for _, f := range s.message.fields() {
+		fields = append(fields, field{f[0], f[1]})
 	}
 	slices.SortStableFunc(fields, func(a, b field) int { return strings.Compare(a.name, b.name) })
 	return fields

@@ -17,6 +17,7 @@ type Message struct {
 	Partial     bool
 	Source      string // the name of where it comes from; "": the only one
 	Seq         uint64
+	Fingerprint string // as in address.Key
 	Received    time.Time
 	DeliveryTag uint64
 	Left        bool // it is no longer in its queue
@@ -48,7 +49,7 @@ type Message struct {
 }
 
 // Key names the message.
-func (m *Message) Key() address.Key { return address.Key{Source: m.Source, Seq: m.Seq} }
+func (m *Message) Key() address.Key { return address.KeyOf(m.Source, m.Seq, m.Fingerprint, m.Received) }
 
 // Redacted reports whether redaction has removed anything.
 func (m *Message) Redacted() bool { return len(m.Removed) > 0 || m.BodyRedacted || m.BodyEdited }

@@ -42,7 +42,6 @@ type Group struct {
 	query.Cause
 	query.Timeline
 	Publishers []string
-	Example    address.Key
 	// Text is the template with the values that all of its messages share.
 	Text string
 	// folded has the causes of a row that stands for several.

@@ -34,6 +34,8 @@ type List struct {
 	Unreadable uint64
 	// Ahead are matches that an index has found in what Search has still to read.
 	Ahead []address.Key
+	// Rewound says that this is the first page, because the one that was asked for is of an earlier run.
+	Rewound bool
 	// Empty says why there are no rows; ignored while there are some.
 	Empty EmptyReason
 	// Text is what the filter looks for everywhere, and Where is where it was found: nil where that
@@ -83,6 +85,7 @@ const (
 type Row struct {
 	Source      string // the name of where it comes from; "": the only one
 	Seq         uint64
+	Fingerprint string // as in address.Key
 	Received    time.Time
 	Said        *time.Time // shown instead, zero where the message says none; nil: Received is shown
 	SaysRead    bool       // Said is only the time of reading
@@ -132,7 +135,7 @@ func (r *Row) moment(i int) (t time.Time) {
 }
 
 // Key names the message.
-func (r *Row) Key() address.Key { return address.Key{Source: r.Source, Seq: r.Seq} }
+func (r *Row) Key() address.Key { return address.KeyOf(r.Source, r.Seq, r.Fingerprint, r.Received) }
 
 // marked reports whether a row has a mark, whose word needs room.
 func (l *List) marked() bool {
@@ -174,4 +177,4 @@ func (l *List) Fit(ctx context.Context, links address.Links, size int) error {
 }
 
 // selects reports whether r is the opened message.
-func (l *List) selects(r Row) bool { return r.Key() == l.Selected && r.Seq != 0 }
+func (l *List) selects(r Row) bool { return r.Key().Is(l.Selected) && r.Seq != 0 }

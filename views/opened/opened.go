@@ -29,8 +29,8 @@ type Options struct {
 	TraceURL string
 	// FrameMax is the largest frame that the broker takes, in octets; 0 = not known.
 	FrameMax int
-	// Print is that of the message, for links that mean it and no other; "" = there are none.
-	Print string
+	// Siblings has the keys of the messages that the passage through a relay names, by their numbers.
+	Siblings map[uint64]address.Key
 	// Counterpart is the message as it passed a relay the other way: what was delivered of a
 	// publish, or what was published of a delivery. Nil = that is not known.
 	Counterpart *facts.Message
@@ -82,7 +82,7 @@ type Opened struct {
 	Message      facts.Message
 	Older, Newer address.Key
 	Now          time.Time
-	Print        string // as in Options
+	siblings     map[uint64]address.Key
 	Headers      Headers
 	Hex          Hex
 	Properties   []PropertyRow
@@ -159,7 +159,7 @@ func Build(m facts.Message, o Options) Opened {
 	o.Links.State.Tab = requestedTab(o.Links.State)
 	o.Now = o.Now.In(o.Links.State.Location()) // notes write times in the zone of Now
 	in := Opened{
-		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
+		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, siblings: o.Siblings, Pasted: o.Pasted,
 		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
 		document: o.Document, bodyHint: o.BodyHint, exportsWhole: o.ExportsWhole, noOlderAlike: o.NoOlderAlike, noNewerAlike: o.NoNewerAlike,
 	}

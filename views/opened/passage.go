@@ -1,6 +1,7 @@
 package opened
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -43,7 +44,7 @@ func buildPassage(m facts.Message, other *facts.Message, d *fieldtable.Dialect, 
 
 // sibling names another message of the same source.
 func (in *Opened) sibling(seq uint64) address.Key {
-	return address.Key{Source: in.Message.Source, Seq: seq}
+	return cmp.Or(in.siblings[seq], address.Key{Source: in.Message.Source, Seq: seq})
 }
 
 // title is what happened.

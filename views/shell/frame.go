@@ -39,8 +39,9 @@ type Frame struct {
 	Heartbeat bool
 	Search    Search
 	Current   Current
-	// Reminders lead back to actions that are not over.
+	// Reminders lead back to an action that its trial has stopped.
 	Reminders []WayBack
+	Holds     []Hold
 }
 
 // Section is an entry of the navigation.

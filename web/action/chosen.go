@@ -15,6 +15,7 @@ import (
 type Chosen struct {
 	// shadow stores a delivery as the explorer would have.
 	shadow sources.Batch
+	of     *archive.Archive
 	origin archive.Origin
 	others *otherMatches // nil if the messages were picked one by one
 	added  []identity
@@ -37,7 +38,7 @@ type choice struct {
 
 // NewChosen returns an empty selection of the messages of an archive.
 func NewChosen(of *archive.Archive) *Chosen {
-	c := &Chosen{origin: *of.Origin()}
+	c := &Chosen{of: of, origin: *of.Origin()}
 	c.shadow.BodyLimit, c.shadow.Redact = of.BodyLimit(), of.Redaction()
 	if of.BodyLimit() == 0 {
 		c.shadow.BodyLimit = -1

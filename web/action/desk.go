@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -21,8 +22,9 @@ type Desk struct {
 	// giveBack is called when the action has ended. Its error is a plain sentence. consents is called before the
 	// broker reads a queue that is in use, or whose messages a read would hide.
 	Borrow func(ctx context.Context, source string, consents func() bool) (b Broker, queue string, giveBack func(), err error)
-	// Left, if set, is told which stored messages of a source an action has taken from the queue.
-	Left func(source string, seqs []uint64)
+	// Left, if set, is told which stored messages an action has taken from the queue. Their archive names the source,
+	// because another may have got its name, with other numbers.
+	Left func(of *archive.Archive, seqs []uint64)
 	// TrialWait replaces DefaultTrialWait, unless it is 0.
 	TrialWait time.Duration
 
@@ -60,6 +62,10 @@ func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
 	r.TrialWait = cmp.Or(r.TrialWait, d.TrialWait)
 	if err := r.check(); err != nil {
 		return "", err
+	}
+
+	if id := d.planningAlready(&r, parts); id != "" {
+		return id, nil
 	}
 
 	replaced, err := d.replaceOwnPlans(parts, r.User)
@@ -207,6 +213,7 @@ func (d *Desk) confirm(id, user string, count int, withTrial bool, accept []sour
 			j.Trial = 0
 		}
 		j.Stage = Running
+		j.Confirmed = true
 		j.confirmed <- accept
 		return nil
 	}
@@ -219,6 +226,19 @@ func (d *Desk) Stop(id string) {
 	if j := d.find(id); j != nil {
 		j.stop()
 	}
+}
+
+// Abandon is Stop for a user who leaves a plan. It does nothing unless that is the user's own, and [Job.Abandonable].
+func (d *Desk) Abandon(id, user string) (stopped bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	j := d.find(id)
+	if j == nil || !j.belongsTo(user) || !j.Abandonable() {
+		return false
+	}
+
+	j.stop()
+	return true
 }
 
 // Close stops what is running, and returns when its messages are requeued.

@@ -2,6 +2,7 @@ package action
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 )
@@ -31,6 +32,21 @@ func (j *job) conflict(parts []SourcePart) error {
 		doing = "waits for confirmation"
 	}
 	return busyError(fmt.Sprintf("a %s of %s by %s %s; try again when it has ended", j.Verb, parts[at].Source, userLabel(j.user, j.userName), doing))
+}
+
+// planningAlready returns the job that is reading the queues for the same form of the same user, as after a double click.
+func (d *Desk) planningAlready(r *Request, parts []SourcePart) (id string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	for _, j := range d.jobs {
+		sameSources := slices.EqualFunc(j.Sources, parts, func(name string, part SourcePart) bool { return name == part.Source })
+		sameForm := (r.Asked != nil || r.ID != "") && j.restores == r.ID && maps.EqualFunc(j.Asked, r.Asked, slices.Equal)
+		if j.Stage == Planning && j.user == r.User && j.Verb == r.Verb && sameSources && sameForm {
+			return j.ID
+		}
+	}
+	return ""
 }
 
 // replaceOwnPlans stops the user's waiting plans on these sources, unless something else is in the way as well.

@@ -16,7 +16,7 @@ func (d *Desk) carryOut(ctx context.Context, r Request, parts []SourcePart, cons
 	defer func() {
 		for _, part := range parts {
 			if left := part.Chosen.storedThatLeft(); len(left) > 0 && d.Left != nil {
-				d.Left(part.Source, left)
+				d.Left(part.Chosen.of, left)
 			}
 			if giveBack := borrowed[part.Source]; giveBack != nil {
 				giveBack()

@@ -66,6 +66,8 @@ type Job struct {
 	Elsewhere actionplan.Elsewhere
 	// NeedsBCC says that the plan can be confirmed only together with source.RiskBCC.
 	NeedsBCC bool
+	// Confirmed says that a plan of the job has been confirmed.
+	Confirmed bool
 	// LacksConsent says that a queue was not read, and would be with Request.ReadAccepted.
 	LacksConsent bool
 }
@@ -76,6 +78,7 @@ type job struct {
 	userName  string
 	anonymous bool
 	replaced  bool
+	restores  string             // the id in the journal
 	confirmed chan []source.Risk // what is accepted
 	stop      context.CancelFunc
 	listRules listRules
@@ -86,6 +89,7 @@ type job struct {
 func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	j := &job{user: r.User, userName: r.UserName, anonymous: r.Anonymous, confirmed: make(chan []source.Risk, 1), stop: stop, censor: r.censor}
 	j.listRules = r.listRules
+	j.restores = r.ID
 	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning, Asked: r.Asked}
 	for _, part := range parts {
 		j.Sources = append(j.Sources, part.Source)
@@ -93,6 +97,9 @@ func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	}
 	return j
 }
+
+// Abandonable reports whether stopping the job would lose only a plan: nothing has been sent or removed.
+func (j *Job) Abandonable() bool { return j.Stage != Ended && !j.Confirmed }
 
 func (j *job) belongsTo(user string) bool { return j.anonymous || j.user == user }
 

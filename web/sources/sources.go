@@ -94,6 +94,8 @@ type Set struct {
 	all   *query.Filter // matches every message
 	names names         // of all sources together
 
+	created time.Time
+
 	insights     insightCache
 	origins      originCache
 	lastFailures atomic.Pointer[keyedFailures]
@@ -126,7 +128,7 @@ func New(cfg Config) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Set{Config: cfg, all: all, names: names{now: cfg.Now}}
+	s := &Set{Config: cfg, all: all, names: names{now: cfg.Now}, created: time.Now()}
 	s.members.Store(&[]*member{})
 	s.insights.slot = make(chan struct{}, 1)
 	if len(cfg.Sources) == 0 && !cfg.Growing {

@@ -15,9 +15,9 @@ import (
 // that produced it.
 type SortCursor struct {
 	rank query.Rank // of the last message listed
-	// ties has, by source name, the lowest sequence number listed with exactly these keys. Within a
+	// ties has, by the ordinal of a source, the lowest sequence number listed with exactly these keys. Within a
 	// source, messages with equal keys are listed newest first.
-	ties map[string]uint64
+	ties map[int]uint64
 }
 
 // rankedMessage is a message of a sorted page.
@@ -41,7 +41,7 @@ func (v View) sorted(
 	merged := sortedMerge{order: order, limit: cmp.Or(max(r.Limit, 0), defaultLimit)}
 	var scratch query.Scratch
 	for i, snap := range v.snaps {
-		rank, tie := after.in(v.members[i].Name)
+		rank, tie := after.in(v.members[i].ordinal)
 		found, more, err := f.Sorted(ctx, snap, v.scan(i, r), order, rank, tie)
 		dialect := cmp.Or(r.Dialect, v.members[i].dialect())
 		if len(v.snaps) == 1 {
@@ -75,22 +75,33 @@ func (v View) sorted(
 }
 
 // in returns where a source continues, as query.Filter.Sorted takes it. c may be nil.
-func (c *SortCursor) in(source string) (rank *query.Rank, tie uint64) {
+func (c *SortCursor) in(source int) (rank *query.Rank, tie uint64) {
 	if c == nil {
 		return nil, 0
 	}
 	return &c.rank, cmp.Or(c.ties[source], math.MaxUint64)
 }
 
+// SortCursorAfter returns the cursor after the first messages of a page that q has found.
+func (v View) SortCursorAfter(q Query, messages []archive.Message) *SortCursor {
+	var scratch query.Scratch
+	rows := make([]rankedMessage, len(messages))
+	for i, m := range messages {
+		dialect := cmp.Or(q.Dialect, v.members[v.of(m)].dialect())
+		rows[i] = rankedMessage{m, q.Order.Rank(m, dialect, &scratch)}
+	}
+	return v.sortCursor(q.Order, q.Resume, rows)
+}
+
 // sortCursor returns the cursor after rows, which end the page that followed previous.
 func (v View) sortCursor(order query.Order, previous *SortCursor, rows []rankedMessage) *SortCursor {
-	c := &SortCursor{rank: rows[len(rows)-1].rank, ties: make(map[string]uint64)}
+	c := &SortCursor{rank: rows[len(rows)-1].rank, ties: make(map[int]uint64)}
 	if previous != nil && order.Compare(&previous.rank, &c.rank) == 0 {
 		maps.Copy(c.ties, previous.ties)
 	}
 	for i := range rows {
 		if order.Compare(&rows[i].rank, &c.rank) == 0 {
-			c.ties[v.members[v.of(rows[i].Message)].Name] = rows[i].Seq()
+			c.ties[v.members[v.of(rows[i].Message)].ordinal] = rows[i].Seq()
 		}
 	}
 	return c

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
@@ -17,16 +18,21 @@ func (s *Supervisor) Desk(journal string) *action.Desk {
 	return &action.Desk{Journal: journal, Borrow: s.borrow, Left: s.markTaken}
 }
 
-func (s *Supervisor) markTaken(name string, seqs []uint64) {
-	if m := s.member(name); m != nil && m.consumer != nil {
-		m.consumer.MarkTaken(seqs)
+func (s *Supervisor) markTaken(of *archive.Archive, seqs []uint64) {
+	for _, m := range s.all() {
+		if m.Archive == of && m.consumer != nil {
+			m.consumer.MarkTaken(seqs)
+		}
 	}
 }
 
 // borrow has a source requeue what it holds, so that an action can receive it.
 func (s *Supervisor) borrow(ctx context.Context, name string, consents func() bool) (_ action.Broker, queue string, giveBack func(), err error) {
 	m := s.member(name)
-	if m == nil || m.spec.Broker == nil || m.spec.Broker.Mode != source.Peek {
+	if m == nil {
+		return nil, "", nil, errors.New("the queue is not open any more; open it, and try again")
+	}
+	if m.spec.Broker == nil || m.spec.Broker.Mode != source.Peek {
 		return nil, "", nil, errors.New("actions need a source that reads a queue and requeues its messages")
 	}
 	before := m.Status()

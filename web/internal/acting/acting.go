@@ -3,7 +3,10 @@ package acting
 
 import (
 	"context"
+	"errors"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/web/action"
@@ -13,6 +16,19 @@ import (
 
 // settleTime is how long a response waits for a job, so that a short step needs no second request.
 const settleTime = 1500 * time.Millisecond
+
+// StepLeave is the step of a link that leads away from a plan. Unlike stop, it does not end what has been confirmed since.
+const StepLeave = "leave"
+
+// IsOnJob reports whether a step needs only its job, and not the list on which that was chosen.
+func IsOnJob(form url.Values) bool {
+	return slices.Contains([]string{"confirm", "confirm-all", "stop", "restore", StepLeave}, form.Get("do"))
+}
+
+// IsRepeatedConfirmation reports whether a step has failed only because the job had been confirmed, as by a double click.
+func IsRepeatedConfirmation(job *action.Job, form url.Values, err error) bool {
+	return errors.Is(err, action.ErrNoJob) && job.Confirmed && strings.HasPrefix(form.Get("do"), "confirm")
+}
 
 // Operator is who takes a step.
 type Operator struct {
@@ -39,11 +55,19 @@ func Step(
 	}
 	switch form.Get("do") {
 	case "confirm", "confirm-all":
-		err = confirm(desk, &job, user.Name, form)
+		if err = confirm(desk, &job, user.Name, form); errors.Is(err, action.ErrNoJob) {
+			job, _ = desk.Await(ctx, id, 0) // the first click may have come since
+		}
 	case "stop":
 		desk.Stop(id)
 		respond.Pause(ctx)
 		desk.Await(ctx, id, settleTime, action.Planned)
+	case StepLeave:
+		if desk.Abandon(id, user.Name) {
+			respond.Pause(ctx)
+			desk.Await(ctx, id, settleTime, action.Planning, action.Planned)
+		}
+		return job, nil
 	case "restore":
 		if form.Has("journal") {
 			id, err = planRestore(ctx, desk, req.View, r, form.Get("journal"))

@@ -1,8 +1,6 @@
 package acting
 
 import (
-	"strconv"
-
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
@@ -19,15 +17,15 @@ func OfferAlone(all sources.View, m archive.Message, frame shell.Frame, o *opene
 		return
 	}
 
-	seq := strconv.FormatUint(m.Seq(), 10)
+	key := o.Message.Key()
 	links := frame.Links
 	links.Source = name
-	links.State = address.State{Q: "$seq = " + seq, Dialect: links.State.Dialect, Columns: links.State.Columns}
-	o.ActionsURL = links.Actions()
+	links.State = address.State{Dialect: links.State.Dialect, Columns: links.State.Columns}
+	o.ActionsURL = links.ActionsOn(key)
 
 	if o.Failure != nil {
 		v, _ := all.Alone(name) // choosable has found it
 		frame.PlanCountsDelivery = PlanCountsDelivery(v)
-		o.Redrive = shell.RedriveButton(frame, shell.Redrive{Label: "Redrive this message…", URL: o.ActionsURL, Seq: rowValue(all, m)})
+		o.Redrive = shell.RedriveButton(frame, shell.Redrive{Label: "Redrive this message…", URL: o.ActionsURL, Seq: key.Stamped()})
 	}
 }

@@ -21,7 +21,13 @@ type Audit struct {
 func (a *Audit) begin(req *params.Request, form url.Values, job action.Job) error {
 	e, do := &a.Entry, form.Get("do")
 	e.Outcome = "requested"
-	if slices.Contains([]string{"confirm", "confirm-all", "stop", "restore"}, do) {
+	if do == StepLeave {
+		if !job.Abandonable() || job.ID == "" {
+			return nil
+		}
+		do = "stop"
+	}
+	if IsOnJob(form) {
 		e.Step = strings.TrimSuffix(do, "-all")
 		e.Verb = string(job.Verb)
 		e.Source = job.Source

@@ -2,6 +2,7 @@ package acting
 
 import (
 	"errors"
+	"fmt"
 	"net/url"
 	"slices"
 	"testing"
@@ -22,8 +23,9 @@ func listOfThreeSources(t *testing.T, readAt time.Time) (sources.View, []string)
 	for _, name := range []string{"a", "b", "stream"} {
 		stored := archive.New(archive.Config{})
 		writer := stored.Writer()
-		for range 2 {
-			writer.Begin(&wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0)}, readAt)
+		for i := range 2 {
+			key := fmt.Append(nil, readAt.Unix(), i)
+			writer.Begin(&wire.Delivery{RoutingKey: key, Header: wire.AppendContentHeaderPayload(nil, 0)}, readAt)
 			writer.Commit()
 		}
 
@@ -74,7 +76,7 @@ func TestAChoiceTakesNothingButItsRows(t *testing.T) {
 		err    error
 	}{
 		"two of a queue":          {values: []string{"", now[2], now[3], now[3]}, source: "b", count: 2},
-		"one is not stored":       {values: []string{now[0], "a:9" + now[0][3:]}, source: "a", count: 1},
+		"one is not stored":       {values: []string{now[0], "a:9" + earlier[0][3:]}, source: "a", count: 1},
 		"one number is used anew": {values: []string{earlier[0], now[1]}, source: "a", count: 1},
 		"all are used anew":       {values: earlier[:2], err: errChoiceGone},
 		"a closed queue":          {values: []string{"c" + now[0][1:]}, err: errChoiceGone},
@@ -87,7 +89,7 @@ func TestAChoiceTakesNothingButItsRows(t *testing.T) {
 			t.Errorf("%s: %q are taken for plain numbers", name, c.values)
 		}
 
-		parts, err := chosenRows(view, c.values)
+		parts, err := chosenRows(t.Context(), view, c.values)
 		if !errors.Is(err, c.err) {
 			t.Errorf("%s: got the error %v, want %v", name, err, c.err)
 		} else if err == nil && (parts[0].Source != c.source || parts[0].Chosen.Len() != c.count) {

@@ -67,6 +67,23 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 	return nil
 }
 
+// DescribeChosen is Describe for the messages that the fields m name.
+func DescribeChosen(ctx context.Context, all sources.View, values []string, c *actions.Choice) error {
+	chosen, err := resolveChoice(ctx, all, values)
+	if err != nil {
+		return err
+	}
+
+	c.Queue = chosen.view.Status().Name
+	c.Matches = uint64(len(chosen.inQueue))
+	c.Chosen = values
+	c.Command.Obstacle = "$seq"
+	if len(chosen.inQueue) == 1 {
+		c.OnlySeq = chosen.inQueue[0].Seq()
+	}
+	return nil
+}
+
 func chosenVHost(s source.Status) string {
 	if s.VHostChosen {
 		return s.VHost

@@ -2,12 +2,14 @@ package acting
 
 import (
 	"net/url"
+	"slices"
 
 	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 const selectionField = "selection"
@@ -21,6 +23,7 @@ func DescribeJob(j *action.Job) actions.Job {
 
 	return actions.Job{
 		ID: j.ID, Verb: string(j.Verb), Stage: string(j.Stage), Asked: j.Asked, Offer: offer, Deadline: deadlineOffer(j),
+		Abandonable: j.Abandonable(), AllFailed: j.Stage == action.Ended && j.Report.Done == 0 && j.Report.Failed > 0,
 		Elsewhere: elsewhereOffer(j), NeedsBCC: j.NeedsBCC, ConsentURL: consentURL(j),
 		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines,
 		Total: j.Total, Count: j.Count, Done: j.Done, Sent: j.Report.Done,
@@ -43,15 +46,38 @@ func RememberSelection(form url.Values, links address.Links) {
 	form.Set(selectionField, links.Actions())
 }
 
-// Reminders returns a link to each job that has not ended, and to the latest one if its trial has stopped it.
-func Reminders(desk *action.Desk, base string) (links []shell.WayBack) {
-	for i, j := range desk.Jobs() {
-		if j.Stage != action.Ended || (i == 0 && j.CameBack) {
-			page := DescribeJob(&j)
-			links = append(links, shell.WayBack{Title: page.Reminder(), URL: jobURL(&j, base)})
+// Reminders returns a link to the latest job, if its trial has stopped it.
+func Reminders(desk *action.Desk, base string) []shell.WayBack {
+	jobs := desk.Jobs()
+	if len(jobs) == 0 || jobs[0].Stage != action.Ended || !jobs[0].CameBack {
+		return nil
+	}
+	return []shell.WayBack{linkTo(&jobs[0], base)}
+}
+
+// Holds returns the jobs that have not ended. desk may be nil.
+func Holds(desk *action.Desk, v sources.View, base string) (holds []shell.Hold) {
+	if desk == nil {
+		return nil
+	}
+
+	isShown := func(name string) bool {
+		_, err := v.Alone(name)
+		return err == nil
+	}
+	for _, j := range desk.Jobs() {
+		if j.Stage != action.Ended {
+			holds = append(holds, shell.Hold{
+				Link: linkTo(&j, base), Sources: j.Sources, Running: j.Stage == action.Running, Here: slices.ContainsFunc(j.Sources, isShown),
+			})
 		}
 	}
-	return links
+	return holds
+}
+
+func linkTo(j *action.Job, base string) shell.WayBack {
+	page := DescribeJob(j)
+	return shell.WayBack{Title: page.Reminder(), URL: jobURL(j, base)}
 }
 
 func jobURL(j *action.Job, base string) string {

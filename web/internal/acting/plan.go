@@ -67,7 +67,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 
 	var parts []action.SourcePart
 	if isFromList(form["m"]) {
-		parts, err = chosenRows(req.View, form["m"])
+		parts, err = chosenRows(ctx, req.View, form["m"])
 	} else {
 		parts, err = matchingParts(ctx, desk, req, r.Verb, form)
 	}

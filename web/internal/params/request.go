@@ -13,8 +13,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/go-chi/chi/v5"
-
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -37,8 +35,8 @@ var (
 	ErrNoPage = errors.New("web: no such page")
 	// ErrForgotten is returned if a link names a long filter that is no longer cached.
 	ErrForgotten = errors.New("web: the filter of a link is no longer kept")
-	// ErrCursorExpired is returned for the cursor of a sorted list that is no longer cached.
-	ErrCursorExpired = errors.New("web: the cursor of a sorted list is no longer kept")
+	// ErrCursorExpired is returned for the cursor of a sorted list that is no longer cached, and for one whose anchor is gone.
+	ErrCursorExpired = errors.New("web: the cursor has expired")
 )
 
 // Error is a request parameter that cannot be understood.
@@ -78,6 +76,10 @@ type Request struct {
 	Query sources.Query
 	// HidesLeft says that a page has narrowed Query to the messages that are still in their queue.
 	HidesLeft bool
+	// SortedPage is the cursor of a sorted list's page. It is "" for the first page.
+	SortedPage address.Cursor
+	// Rewound says that a page's cursor had expired, so that the request is for the first page.
+	Rewound bool
 	// AlsoText says that the filter was just typed, and that its own text may occur in a message.
 	AlsoText bool
 	// FilterErr says why the filter does not compile.
@@ -114,11 +116,11 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	if err != nil {
 		return Request{}, err
 	}
-	under, err := req.position("before", req.Before)
+	under, err := req.position(r.Context(), "before", &req.Before)
 	if err != nil {
 		return Request{}, err
 	}
-	over, err := req.position("after", req.After)
+	over, err := req.position(r.Context(), "after", &req.After)
 	if err != nil {
 		return Request{}, err
 	}
@@ -306,13 +308,4 @@ func (r *Request) DialectOf(m archive.Message) *fieldtable.Dialect {
 		return r.Query.Dialect
 	}
 	return r.View.DialectOf(m)
-}
-
-// Message returns the message that the path of r names.
-func Message(v sources.View, r *http.Request) (archive.Message, error) {
-	seq, err := strconv.ParseUint(chi.URLParam(r, "seq"), 10, 64)
-	if err != nil || seq == 0 {
-		return archive.Message{}, ErrNoPage
-	}
-	return v.Get(sources.Key{Source: chi.URLParam(r, "source"), Seq: seq})
 }

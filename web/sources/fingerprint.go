@@ -1,0 +1,156 @@
+package sources
+
+import (
+	"crypto/sha256"
+	"encoding/base32"
+	"encoding/binary"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
+)
+
+// A fingerprint names a message by its content, so that a link finds it under another number. Users save such links,
+// so the result must not change between releases.
+//
+// It is computed from the stored message, when a link is rendered. Redacted values are therefore not in it, and receiving
+// costs nothing. The first part covers the exchange, the routing key, the properties, the headers and the body's size.
+// It ignores the order of the headers, and those that a broker stamps on a delivery.
+//
+// One hash of the stored body would change with --body-limit. So each further part covers a longer prefix of the body,
+// and is left out if that prefix is not stored. The fingerprint of a shorter copy is then a prefix of a longer copy's.
+// With the default limit, a cut body has all parts.
+const (
+	envelopeLength = 10 // characters
+	bodyPartLength = 8
+	// coveredBodyBytes is the longest prefix.
+	coveredBodyBytes = 64 << 10
+	// checksumLength is that of the CRC in the links of earlier releases; see [archive.Message.Print].
+	checksumLength = 8
+
+	fingerprintAlphabet = "abcdefghijklmnopqrstuvwxyz234567"
+)
+
+func bodyPrefixes() [3]uint64 { return [...]uint64{64, 1 << 10, coveredBodyBytes} }
+
+// fingerprinter keeps its memory for the next message. The zero value is ready.
+type fingerprinter struct {
+	hashed   []byte
+	fields   [][]byte
+	encoding *base32.Encoding
+}
+
+func (f *fingerprinter) of(m archive.Message) string { return f.envelope(m) + f.body(m) }
+
+// envelope returns the first part.
+func (f *fingerprinter) envelope(m archive.Message) string {
+	f.hashed = binary.AppendUvarint(f.hashed[:0], m.BodySize())
+	f.add(m.Exchange())
+	f.add(m.RoutingKey())
+
+	for property, err := range m.Header().All() {
+		if err != nil {
+			f.add(m.Header().Payload())
+		} else if property.Form() != wire.FormTable {
+			f.add([]byte(property.Name))
+			f.add(property.Raw)
+		}
+	}
+
+	if table, ok := m.HeaderTable(); ok {
+		f.addHeaders(table)
+	}
+	return f.digest(f.hashed, envelopeLength)
+}
+
+func (f *fingerprinter) addHeaders(table []byte) {
+	f.fields = f.fields[:0]
+	scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan()
+	end := scan.Offset()
+	for scan.Skip() {
+		field := table[end:scan.Offset()]
+		end = scan.Offset()
+		if !isStamp(field) {
+			f.fields = append(f.fields, field)
+		}
+	}
+
+	slices.SortFunc(f.fields, slices.Compare)
+	for _, field := range f.fields {
+		f.add(field)
+	}
+	if scan.Err() != nil {
+		f.add(table[min(end, len(table)):])
+	}
+}
+
+// isStamp takes an encoded field, which begins with the length of its name.
+func isStamp(field []byte) bool { return stamps.Named(field[1 : 1+int(field[0])]) }
+
+// body returns the further parts.
+func (f *fingerprinter) body(m archive.Message) (parts string) {
+	body := m.Body()
+	var covered uint64
+	for _, prefix := range bodyPrefixes() {
+		prefix = min(prefix, m.BodySize())
+		if prefix == covered || prefix > uint64(len(body)) {
+			break
+		}
+
+		parts += f.digest(body[:prefix], bodyPartLength)
+		covered = prefix
+	}
+	return parts
+}
+
+func (f *fingerprinter) add(part []byte) {
+	f.hashed = binary.AppendUvarint(f.hashed, uint64(len(part)))
+	f.hashed = append(f.hashed, part...)
+}
+
+func (f *fingerprinter) digest(b []byte, length int) string {
+	if f.encoding == nil {
+		f.encoding = base32.NewEncoding(fingerprintAlphabet)
+	}
+	sum := sha256.Sum256(b)
+	return f.encoding.EncodeToString(sum[:envelopeLength])[:length]
+}
+
+// agree reports whether two fingerprints are equal as far as both go.
+func agree(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }
+
+func isChecksum(text string) bool {
+	return len(text) == checksumLength && strings.Trim(text, "0123456789abcdef") == ""
+}
+
+// IsFingerprint reports whether a text can be [Ref.Fingerprint].
+func IsFingerprint(text string) bool {
+	bodyParts := len(text) - envelopeLength
+	wellSized := bodyParts >= 0 && bodyParts%bodyPartLength == 0 && bodyParts <= len(bodyPrefixes())*bodyPartLength
+	return isChecksum(text) || (wellSized && strings.Trim(text, fingerprintAlphabet) == "")
+}
+
+// hidesParts reports whether m is stored without some of its bytes.
+func hidesParts(m archive.Message) bool {
+	return m.Redacted() || uint64(len(m.Body())) < m.BodySize() || len(m.Header().Payload()) < m.HeaderSize()
+}
+
+// hasStamps reports whether m has a header that its fingerprint ignores.
+func hasStamps(m archive.Message) bool {
+	table, _ := m.HeaderTable()
+	scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan()
+	for at := scan.Offset(); scan.Skip(); at = scan.Offset() {
+		if isStamp(table[at:scan.Offset()]) {
+			return true
+		}
+	}
+	return false
+}
+
+// isCovered reports whether the fingerprint of m covers all of it, so that only an identical message has the same.
+func isCovered(m archive.Message) bool {
+	return !hidesParts(m) && m.BodySize() <= coveredBodyBytes && !hasStamps(m)
+}
