@@ -2,6 +2,7 @@
 // The first rows decide the columns and what is left out of them. Rows that arrive later may differ in just that.
 import { $, $$ } from "./dom.js";
 import { eachList } from "./listevents.js";
+import { perList } from "./liststate.js";
 
 const lettersPerStep = 4;
 const bodySteps = 10;
@@ -11,14 +12,15 @@ const longestPause = 8000;
 
 const rows = $("#rows");
 
-/** The newest row that the columns are known to suit. */
-let checked = newest();
-/** Equal messages look alike whatever the columns, so a check that changes nothing delays the next. */
-let pause = firstPause;
-let nextCheck = 0;
-
-/** The newest row whose short values are known to fit, or to have been reported. */
-let measured = newest();
+const watch = perList(() => ({
+  /** The newest row that the columns are known to suit. */
+  checked: newest(),
+  /** Equal messages look alike whatever the columns, so a check that changes nothing delays the next. */
+  pause: firstPause,
+  nextCheck: 0,
+  /** The newest row whose short values are known to fit, or to have been reported. */
+  measured: newest(),
+}));
 
 /** @param {Element} head */
 const lettersOf = (head) => lettersPerStep * Number(head.className.match(/\bw(\d+)/)?.[1] ?? bodySteps);
@@ -57,9 +59,9 @@ function looks(page) {
 /** Reports whether a short value has arrived that its column is too narrow for. */
 export function cutArrived() {
   const all = $$("[data-seq]", rows);
-  const known = all.findIndex((row) => row.dataset.seq === measured);
+  const known = all.findIndex((row) => row.dataset.seq === watch.measured);
   const arrivals = known < 0 ? all : all.slice(0, known);
-  measured = newest();
+  watch.measured = newest();
 
   return $$(".rows th.col:not(.text)").some((head) => arrivals.some((row) => {
     const letters = textOf(row.cells[head.cellIndex]).length;
@@ -69,15 +71,15 @@ export function cutArrived() {
 
 /** Reports whether a row has arrived that looks like another, and it is time to ask for better columns. */
 export function twinArrived() {
-  if (newest() === checked || Date.now() < nextCheck) return false;
+  if (newest() === watch.checked || Date.now() < watch.nextCheck) return false;
 
   const shown = looks(document);
   const all = [...shown.values()];
-  const known = [...shown.keys()].indexOf(checked);
+  const known = [...shown.keys()].indexOf(watch.checked);
   const arrivals = known < 0 ? all : all.slice(0, known);
   const found = arrivals.some((look, i) => all.includes(look, i + 1));
-  if (found) nextCheck = Date.now() + pause;
-  else checked = newest();
+  if (found) watch.nextCheck = Date.now() + watch.pause;
+  else watch.checked = newest();
   return found;
 }
 
@@ -93,8 +95,8 @@ export function tellsMoreApart(page) {
   const distinct = (seen) => new Set(common.map((seq) => seen.get(seq))).size;
 
   const better = distinct(after) > distinct(before);
-  if (!better) checked = common[0] ?? checked;
-  pause = better ? firstPause : Math.min(2 * pause, longestPause);
+  if (!better) watch.checked = common[0] ?? watch.checked;
+  watch.pause = better ? firstPause : Math.min(2 * watch.pause, longestPause);
   return better;
 }
 
@@ -114,9 +116,4 @@ function hideShared() {
 }
 
 new MutationObserver(hideShared).observe(rows, { childList: true });
-eachList(() => {
-  checked = measured = newest();
-  pause = firstPause;
-  nextCheck = 0;
-  hideShared();
-});
+eachList(hideShared);

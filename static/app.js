@@ -3,7 +3,9 @@ import { markDraft } from "./box.js";
 import { $, $$, on, remember, remembered, root, tell } from "./dom.js";
 import * as inspector from "./inspect.js";
 import { eachList } from "./listevents.js";
+import { noteTyping } from "./liststate.js";
 import * as live from "./live.js";
+import { isLost, leave as leavePage, probe } from "./outage.js";
 import * as list from "./rows.js";
 import { summarise } from "./summary.js";
 import "./ticks.js";
@@ -16,8 +18,14 @@ function check(name, value) {
   if (field) field.checked = true;
 }
 
+/** prefs.js loads the page again. */
+function setZone(zone) {
+  check("zone", root.dataset.zone ?? "page");
+  leavePage(() => dispatchEvent(new CustomEvent("zonechange", { detail: { ...remembered(), zone } })));
+}
+
 function set(name, value) {
-  if (name === "zone") return dispatchEvent(new CustomEvent("zonechange", { detail: { ...remembered(), zone: value } })); // see prefs.js
+  if (name === "zone") return setZone(value);
   const plain = { theme: "auto", density: "normal", keyboard: "on", sources: "line" };
   remember({ [name]: value });
   if (value === plain[name]) delete root.dataset[name];
@@ -59,7 +67,14 @@ function nothing() {
   tell(inspector.chosen() ? "This value cannot be used in that filter" : "Hover over or focus a header first");
 }
 
-const choice = () => import("./choice.js");
+/** A browser remembers an import that has failed, so a script that is not there yet waits for the end of an outage. */
+function lazily(load) {
+  let module;
+  const outageEnded = () => new Promise((resolve) => addEventListener("outage", resolve, { once: true }));
+  return () => (module ??= isLost() ? outageEnded().then(load) : load());
+}
+
+const choice = lazily(() => import("./choice.js"));
 
 const actions = {
   next: () => list.step(1),
@@ -137,12 +152,13 @@ on("click", "#details", () => set("sources", root.dataset.sources ? "line" : "ta
 
 // Counts are renewed while a backlog arrives, unless somebody is typing.
 function reloadSoon() {
-  setTimeout(() => ($("input:focus, details.range[open]") ? reloadSoon() : location.reload()), 1000);
+  const isInUse = () => $("input:focus, details.range[open]");
+  setTimeout(async () => (!isInUse() && (await probe()) && !isInUse() ? location.reload() : reloadSoon()), 1000);
 }
 if ("reload" in root.dataset) reloadSoon();
 
 // These listen here, not in their modules, so that input is not lost while a module is loading.
-const moment = () => import("./moment.js");
+const moment = lazily(() => import("./moment.js"));
 on("click", ".range", moment);
 on("click", "#moment", () => {
   const now = new Date();
@@ -152,8 +168,8 @@ on("submit", "#save", (event, form) => {
   event.preventDefault();
   import("./views.js").then((module) => module.save(form));
 });
-on("focusin", ".among", () => import("./valuesearch.js"));
-const widths = () => import("./widths.js");
+on("focusin", ".among", lazily(() => import("./valuesearch.js")));
+const widths = lazily(() => import("./widths.js"));
 on("keydown", ".rows thead a", (event, link) => {
   const by = event.shiftKey && { ArrowLeft: -16, ArrowRight: 16 }[event.key];
   if (!by) return;
@@ -171,6 +187,7 @@ document.addEventListener("paste", (event) => {
   event.preventDefault(); // or it would be inserted once more, where the focus is then
   filter.value = event.clipboardData.getData("text").trim();
   markDraft(filter);
+  noteTyping(filter);
   filter.focus();
 });
 
@@ -182,7 +199,7 @@ on("click", "#reset-columns, .rows thead a:not(.by), #keys a, #inspector a", (ev
 });
 
 on("change", "#display input", (_, field) => set(field.name, field.value));
-for (const kept of Object.entries(remembered())) check(...kept);
+eachList(() => Object.entries(remembered()).forEach((kept) => check(...kept)));
 check("zone", root.dataset.zone);
 
 summarise();
@@ -191,10 +208,16 @@ if (filter) {
   const combobox = { role: "combobox", ariaAutoComplete: "list", ariaExpanded: "false" };
   eachList(() => Object.assign(filter, combobox).setAttribute("aria-controls", "q-names"));
   eachList(() => filter.removeAttribute("list")); // it serves without scripts; WebKit's popup would take the next Enter
-  filter.addEventListener("focus", () => import("./complete.js").then((complete) => complete.begin()), { once: true });
+  const completions = lazily(() => import("./complete.js"));
+  filter.addEventListener("focus", () => completions().then((complete) => complete.begin()), { once: true });
+  if (filter.ariaInvalid) { // the page was loaded for the error, and the user goes on typing
+    filter.focus();
+    filter.setSelectionRange(filter.value.length, filter.value.length);
+  }
 }
 if ($("#views[data-watches], #own")) import("./views.js");
 live.start();
+import("./pulse.js");
 if ($("#rows")) {
   import("./columns.js");
   import("./exports.js");
@@ -205,5 +228,5 @@ if ($("#inspector")) import("./pagekeys.js");
 if (root.dataset.heartbeat) import("./heartbeat.js");
 eachList(() => $("#search") && import("./onward.js"));
 eachList(() => $("#q[data-long]") && import("./longfilter.js"));
-if (sessionStorage.getItem("headerglass-marks")?.length > 2) choice(); // more than []
+if ($("#choice") || sessionStorage.getItem("headerglass-marks")?.length > 2) choice(); // more than []
 eachList(resume);

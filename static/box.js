@@ -36,9 +36,12 @@ on("click", "#q-clear", (event) => {
   else revert(box);
 });
 
-// The browser's × is the only input that has no inputType.
-on("input", "input[type=search]:not(.among *)", (event, box) => {
-  if (!event.inputType && !box.value && box.defaultValue) clear(box);
+// The searches of the sidebar show their hits while they are typed, so the URL must follow when one is emptied.
+on("input", "input[type=search]", (event, box) => {
+  if (box.value || !box.defaultValue) return;
+
+  if (box.closest("#keys")) box.form.requestSubmit();
+  else if (!event.inputType) clear(box); // the browser's × is the only input that has no inputType
 });
 
 // Chromium would empty the box. The list of completions, if it is open, takes this key first.

@@ -4,6 +4,7 @@
 import { $, $$, announce, num, on, root, seqIn, tell } from "./dom.js";
 import { narrowExports } from "./exports.js";
 import { eachList } from "./listevents.js";
+import { perList } from "./liststate.js";
 import { keep, mark, marked, markOf, most, unstamped } from "./marks.js";
 import { current, open, step } from "./rows.js";
 
@@ -27,7 +28,7 @@ const list = $("#rows");
 const run = $("#live")?.dataset.run;
 
 /** The key of the row from which Shift chooses a range. */
-let anchor = "";
+const range = perList(() => ({ anchor: "" }));
 
 /** @returns {Choice} */
 function stored() {
@@ -106,11 +107,11 @@ function choose(rows, wanted) {
 function toggleRow(row, isRange) {
   const rows = shownRows();
   const to = rows.indexOf(row);
-  const last = rows.findIndex((other) => markOf(other) === anchor);
+  const last = rows.findIndex((other) => markOf(other) === range.anchor);
   const from = isRange && last >= 0 ? last : to;
 
-  anchor = markOf(row);
-  choose(rows.slice(Math.min(from, to), Math.max(from, to) + 1), !(anchor in chosen()));
+  range.anchor = markOf(row);
+  choose(rows.slice(Math.min(from, to), Math.max(from, to) + 1), !(range.anchor in chosen()));
 }
 
 /** Toggles the checkbox of the row in focus, or only the mark of a message that has none. */
@@ -137,7 +138,7 @@ function extend(by) {
   const at = rows.indexOf(current());
   if (at < 0 || !rows[at + by]) return;
 
-  anchor = markOf(rows[at + by]);
+  range.anchor = markOf(rows[at + by]);
   choose([rows[at], rows[at + by]], true);
   step(by);
 }

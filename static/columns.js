@@ -1,28 +1,31 @@
 // Automatic columns: they are chosen again as the first messages arrive or when later ones look alike, and stay when the user adds one.
 import { cutArrived, tellsMoreApart, twinArrived } from "./alike.js";
 import { $, $$, on } from "./dom.js";
-import { eachList, fetchForList, isUpdating } from "./listevents.js";
+import { fetchForList, isUpdating } from "./listevents.js";
+import { perList } from "./liststate.js";
 import { restart } from "./live.js";
 import { adopt, rove } from "./rows.js";
 
 const checkInterval = 500;
 const fetchTimeout = 10000;
 
-/** @type {HTMLTableElement} Back may put another one in its place. */
-let table;
 const rows = $("#rows");
 const feed = $("#live");
 
-/** How many rows the columns were chosen for. More may have arrived before this module was loaded. */
-let chosenFor = 0;
-/** A pointer that happened to rest where the first rows appeared aims at nothing. */
-let pointed = false;
+/** Back may put another table in its place. */
+const table = () => $("table.rows");
 
-/** Whoever clicks through the values of a filter expects the same columns, whatever arrives. */
-let staysChosen = false;
+const choice = perList(() => ({
+  /** How many rows the columns were chosen for. More may have arrived before this module was loaded. */
+  chosenFor: Number(table().dataset.provisional),
+  /** A pointer that happened to rest where the first rows appeared aims at nothing. */
+  pointed: Number(table().dataset.provisional) > 0,
+  /** Whoever clicks through the values of a filter expects the same columns, whatever arrives. */
+  staysChosen: /[?&]layout=/.test(location.search) && /[?&](q|filter)=/.test(location.search),
+}));
 
 const rowCount = () => $$("[data-seq]", rows).length;
-const inUse = () => isUpdating() || (pointed && table.matches(":hover")) || table.contains(document.activeElement);
+const inUse = () => isUpdating() || (choice.pointed && table().matches(":hover")) || table().contains(document.activeElement);
 
 /**
  * @param {Document} page
@@ -35,11 +38,11 @@ function layout(page) {
 /** @param {Document} page */
 function replaceTable(page) {
   for (const part of [".rows thead", "#rows", "#older", "#shown", ".files ul"]) $(part)?.replaceChildren(...$(part, page).childNodes);
-  table.className = $("table.rows", page).className; // the first messages may choose another clock, with wider times
+  table().className = $("table.rows", page).className; // the first messages may choose another clock, with wider times
   const { url, after, page: newest, layout: token } = $("#live", page).dataset;
   Object.assign(feed.dataset, { url, after, page: newest, layout: token });
 
-  adopt($$("tr", table));
+  adopt($$("tr", table()));
   rove();
   dispatchEvent(new Event("columns"));
 }
@@ -53,23 +56,23 @@ async function chooseAgain(widens) {
   const page = new DOMParser().parseFromString(text, "text/html");
   if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) throw new Error("not the same list");
 
-  const changed = widens || table.hasAttribute("data-provisional") ? layout(page) !== layout(document) : tellsMoreApart(page);
+  const changed = widens || table().hasAttribute("data-provisional") ? layout(page) !== layout(document) : tellsMoreApart(page);
   if (changed && (inUse() || !restart(() => replaceTable(page)))) return;
 
-  chosenFor = changed ? rowCount() : count;
-  if (!$("[data-provisional]", page)) table.removeAttribute("data-provisional");
+  choice.chosenFor = changed ? rowCount() : count;
+  if (!$("[data-provisional]", page)) table().removeAttribute("data-provisional");
 }
 
 async function watchArrivals() {
-  const due = table.hasAttribute("data-provisional") ? rowCount() !== chosenFor : !staysChosen && twinArrived();
+  const due = table().hasAttribute("data-provisional") ? rowCount() !== choice.chosenFor : !choice.staysChosen && twinArrived();
   if (!inUse() && !$("#live:is([data-paused], :not([data-url])), #search") && (due || cutArrived())) {
-    await chooseAgain(!due).catch((error) => error.name === "AbortError" || (chosenFor = rowCount())); // the next arrival tries again
+    await chooseAgain(!due).catch((error) => error.name === "AbortError" || (choice.chosenFor = rowCount())); // the next arrival tries again
   }
   setTimeout(watchArrivals, checkInterval);
 }
 
 /** The automatic columns that only a wider screen has. They must not become the user's choice. */
-const unseen = () => $$("th:is(.r8, .r9)", table).filter((head) => !head.offsetWidth).map((head) => head.dataset.column);
+const unseen = () => $$("th:is(.r8, .r9)", table()).filter((head) => !head.offsetWidth).map((head) => head.dataset.column);
 
 /** @param {HTMLAnchorElement} link that removes a column, and makes the others the user's choice */
 function dropUnseen(link) {
@@ -96,7 +99,7 @@ function keepColumns(event) {
   const chosen = new URLSearchParams(location.search).getAll("cols");
   if (added.join() === chosen.join()) return;
 
-  const automatic = $$("th[data-automatic]", table).map((head) => head.dataset.column).filter((path) => !unseen().includes(path));
+  const automatic = $$("th[data-automatic]", table()).map((head) => head.dataset.column).filter((path) => !unseen().includes(path));
   if (feed?.dataset.layout) url.searchParams.set("layout", feed.dataset.layout);
   url.searchParams.delete("cols");
   for (const path of [...automatic.filter((path) => !added.includes(path)), ...added]) url.searchParams.append("cols", path);
@@ -117,14 +120,8 @@ function passColumns(control, attribute) {
   control.setAttribute(attribute, url.pathname + url.search);
 }
 
-eachList(() => {
-  table = $("table.rows");
-  chosenFor = Number(table.dataset.provisional);
-  pointed = chosenFor > 0;
-  staysChosen = /[?&]layout=/.test(location.search) && /[?&](q|filter)=/.test(location.search);
-});
 document.addEventListener("click", keepColumns, { capture: true });
 on("submit", "form[action]", (_, form) => passColumns(form, "action"));
 on("click", "a[href]:not([href*='/help/'], .reminder *)", (_, link) => passColumns(link, "href"));
-on("pointermove", "table.rows", () => (pointed = true));
+on("pointermove", "table.rows", () => (choice.pointed = true));
 watchArrivals();

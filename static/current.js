@@ -2,6 +2,8 @@
 // Keeps Failures, a cause and the queues current. The websocket names the version of what they show, and a page of
 // another version is fetched again.
 import { eachList, fetchForList, isUpdating } from "./listevents.js";
+import { perList } from "./liststate.js";
+import { isLost, report } from "./outage.js";
 import { show } from "./steady.js";
 import { moment } from "./zone.js";
 
@@ -16,31 +18,32 @@ const note = /** @type {HTMLElement} */ (document.getElementById("behind"));
 const { feed = "", every } = note.dataset;
 const hasRowFeed = () => document.querySelector("#live[data-url]") !== null; // which renews the status itself
 
-let url = "";
-/** @type {string | undefined} */
-let fetched;
-/** @type {string | undefined} */
-let announced;
-let completes = false;
+const state = perList(() => ({
+  url: note.dataset.url ?? "",
+  fetched: note.dataset.version,
+  announced: note.dataset.version,
+  completes: "completes" in note.dataset,
+  /** @type {Document | null} fetched, and not yet shown as it is */
+  newer: null,
+  waits: false,
+  restUntil: 0,
+  heardAt: Date.now(),
+  fetchedAt: Date.now(),
+  trueAt: Date.now(),
+}));
+
 /** @type {WebSocket | null} */
 let socket = null;
-/** @type {Document | null} fetched, and not yet shown as it is */
-let newer = null;
-let waits = false;
 let fetching = false;
-let restUntil = 0;
 let calledAt = 0;
-let heardAt = Date.now();
-let fetchedAt = heardAt;
-let trueAt = heardAt;
 
 function connect() {
   socket?.close();
   calledAt = Date.now();
   socket = new WebSocket(new URL(feed, location.href).href.replace(/^http/, "ws"));
   socket.onmessage = (event) => {
-    heardAt = Date.now();
-    announced = JSON.parse(event.data).version;
+    state.heardAt = Date.now();
+    state.announced = JSON.parse(event.data).version;
   };
 }
 
@@ -49,38 +52,38 @@ async function fetchPage() {
   fetching = true;
   try {
     const options = { headers: { "Headerglass-Refresh": "1" }, signal: AbortSignal.timeout(60000) };
-    const { response: answer, text } = await fetchForList(url || location.href, options);
+    const { response: answer, text } = await fetchForList(state.url || location.href, options);
     const page = new DOMParser().parseFromString(text, "text/html");
     const next = page.getElementById("behind");
     if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) location.reload(); // not a proxy's 404: the queue is closed
     if (answer.ok && next) {
-      newer = page;
-      url = next.dataset.url ?? "";
-      fetched = "completes" in next.dataset ? "" : next.dataset.version; // which may be too brief to be announced
-      fetchedAt = began;
-      heardAt = Date.now();
+      state.newer = page;
+      state.url = next.dataset.url ?? "";
+      state.fetched = "completes" in next.dataset ? "" : next.dataset.version; // which may be too brief to be announced
+      state.fetchedAt = began;
+      state.heardAt = Date.now();
       update();
     }
-    restUntil = Date.now() + Math.max(leastRestMs, restPerWork * (Date.now() - began));
+    state.restUntil = Date.now() + Math.max(leastRestMs, restPerWork * (Date.now() - began));
   } catch {
-    restUntil = Date.now() + pollMs;
+    state.restUntil = Date.now() + pollMs;
   }
   fetching = false;
 }
 
 function update() {
-  if (!newer || isUpdating()) return;
-  const result = show(newer, hasRowFeed() ? "[data-current]" : "[data-current], #broker", completes);
-  waits = result === "waits";
-  if (waits) return;
+  if (!state.newer || isUpdating()) return;
+  const result = show(state.newer, hasRowFeed() ? "[data-current]" : "[data-current], #broker", state.completes);
+  state.waits = result === "waits";
+  if (state.waits) return;
 
-  completes = false;
-  trueAt = Math.max(trueAt, fetchedAt);
-  if (result === "shown") newer = null;
+  state.completes = false;
+  state.trueAt = Math.max(state.trueAt, state.fetchedAt);
+  if (result === "shown") state.newer = null;
 }
 
 function tick() {
-  if ((document.hidden && !completes) || document.documentElement.dataset.ended) {
+  if ((document.hidden && !state.completes) || document.documentElement.dataset.ended) {
     note.hidden = true;
     socket?.close();
     return;
@@ -88,29 +91,22 @@ function tick() {
 
   const now = Date.now();
   const open = socket?.readyState === WebSocket.OPEN;
-  const lost = now - heardAt > silenceMs;
+  const lost = now - state.heardAt > silenceMs;
   if ((!open || lost) && now - calledAt > (socket?.readyState === WebSocket.CLOSED ? pollMs : silenceMs)) connect();
 
   const maxAge = open ? Number(every) || Infinity : pollMs;
-  const outdated = announced !== fetched || now - fetchedAt > maxAge || (completes && !newer);
-  if (outdated && !fetching && now >= restUntil) fetchPage();
+  const outdated = state.announced !== state.fetched || now - state.fetchedAt > maxAge || (state.completes && !state.newer);
+  if (outdated && !fetching && now >= state.restUntil) fetchPage();
   update();
 
-  if (!outdated && !waits && !lost) trueAt = now;
-  if (!hasRowFeed()) document.documentElement.toggleAttribute("data-lost", lost);
-  const why = lost ? "No connection." : waits ? "Paused under the pointer." : "Updating…";
-  const words = `As of ${moment(new Date(trueAt))}. ${why}`;
-  note.hidden = now - trueAt < graceMs;
+  if (!outdated && !state.waits && !lost) state.trueAt = now;
+  if (!hasRowFeed()) report("feed", lost ? `No updates since ${moment(new Date(state.trueAt))}.` : "");
+  const why = state.waits ? "Paused under the pointer." : "Updating…";
+  const words = `As of ${moment(new Date(state.trueAt))}. ${why}`;
+  note.hidden = now - state.trueAt < graceMs || isLost();
   if (!note.hidden && note.textContent !== words) note.textContent = words;
 }
 
 setInterval(tick, tickMs);
-eachList(() => {
-  ({ url = "", version: fetched } = note.dataset);
-  announced = fetched;
-  completes = "completes" in note.dataset;
-  newer = null;
-  restUntil = 0;
-  fetchedAt = heardAt = trueAt = Date.now();
-  tick();
-});
+addEventListener("reachable", () => (calledAt = state.restUntil = 0));
+eachList(tick);

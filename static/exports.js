@@ -2,16 +2,19 @@
 // The Export menu counts the cut bodies when it opens, and its links allow cut bodies only after it has said that there are some.
 import { $, $$, num, on } from "./dom.js";
 import { eachList } from "./listevents.js";
+import { perList } from "./liststate.js";
 
-/** @type {HTMLDetailsElement} */
-let menu;
 const noneCut = "cut=0";
 const anyCut = "cut=any";
 
-/** The filter for the chosen rows, or "". */
-let chosen = "";
-/** What the menu has announced, as parameters. */
-let announced = "";
+const files = perList(() => ({
+  /** @type {HTMLDetailsElement} */
+  menu: $(".files"),
+  /** The filter for the chosen rows, or "". */
+  chosen: "",
+  /** What the menu has announced, as parameters. */
+  announced: "",
+}));
 let counting = new AbortController();
 
 /**
@@ -20,16 +23,16 @@ let counting = new AbortController();
  */
 function urlOf(link, parameters) {
   link.dataset.all ??= link.getAttribute("href") ?? "";
-  if (!chosen && !parameters) return link.dataset.all;
+  if (!files.chosen && !parameters) return link.dataset.all;
 
   const url = new URL(link.dataset.all, location.href);
-  if (chosen) url.searchParams.set("and", chosen);
+  if (files.chosen) url.searchParams.set("and", files.chosen);
   new URLSearchParams(parameters).forEach((value, name) => url.searchParams.set(name, value));
   return url.pathname + url.search;
 }
 
 function drawLinks() {
-  for (const link of $$(".files li a")) link.href = urlOf(link, "bodies" in link.dataset ? announced : "");
+  for (const link of $$(".files li a")) link.href = urlOf(link, "bodies" in link.dataset ? files.announced : "");
 }
 
 /**
@@ -42,14 +45,14 @@ async function fetchNote(parameters) {
   if (!response.ok) throw new Error(response.statusText);
 
   $("#export-note").innerHTML = await response.text();
-  announced = $(".export-note").dataset.parameters;
+  files.announced = $(".export-note").dataset.parameters;
   drawLinks();
   mentionLimit();
 }
 
 /** The menu leaves out a limit that the list was below, but messages may have arrived since. */
 function mentionLimit() {
-  const limit = Number($("[data-limit]", menu)?.dataset.limit);
+  const limit = Number($("[data-limit]", files.menu)?.dataset.limit);
   const note = $(".export-note");
   if (!(Number(note.dataset.messages) >= limit)) return;
 
@@ -64,14 +67,14 @@ function mentionLimit() {
  */
 function say(text, parameters) {
   $("#export-note").textContent = text;
-  announced = parameters;
+  files.announced = parameters;
   drawLinks();
 }
 
 function count() {
   counting.abort();
   counting = new AbortController();
-  if (!menu.open) return say("", "");
+  if (!files.menu.open) return say("", "");
 
   const { signal } = counting;
   say("Checking the bodies…", noneCut);
@@ -83,9 +86,9 @@ function count() {
  * @param {HTMLAnchorElement} link
  */
 async function explainFailure(link) {
-  if (!announced || announced === anyCut) return;
+  if (!files.announced || files.announced === anyCut) return;
 
-  await fetchNote(announced).catch(() => {});
+  await fetchNote(files.announced).catch(() => {});
   const anyway = $("#export-anyway");
   if (anyway) Object.assign(anyway, { href: urlOf(link, anyCut), download: "" });
 }
@@ -96,20 +99,18 @@ async function explainFailure(link) {
  * @param {number} rows
  */
 export function narrowExports(filter, rows) {
-  if (!menu || filter === chosen) return;
+  if (!files.menu || filter === files.chosen) return;
 
-  const scope = $(".sheet > p", menu);
+  const scope = $(".sheet > p", files.menu);
   scope.dataset.all ??= scope.textContent;
   scope.textContent = rows ? `The ${num(rows)} chosen, as` : scope.dataset.all;
-  chosen = filter;
+  files.chosen = filter;
   count();
 }
 
 addEventListener("columns", drawLinks);
 on("click", ".files a[data-bodies]", (_, link) => explainFailure(link));
 eachList(() => {
-  menu = $(".files");
-  chosen = "";
-  menu?.addEventListener("toggle", count);
-  if (menu) count(); // the menu may have been opened before this module was loaded
+  files.menu?.addEventListener("toggle", count);
+  if (files.menu) count(); // the menu may have been opened before this module was loaded
 });

@@ -3,11 +3,15 @@
 import { $, $$, root } from "./dom.js";
 import { findLine, idOf, nameLineOf, valuesOf } from "./lines.js";
 import { eachList, isUpdating } from "./listevents.js";
+import { perList } from "./liststate.js";
 import { morph } from "./morph.js";
 import { holdOrder } from "./ranking.js";
 
 /** @type {HTMLElement} */
 const sidebar = $("#keys");
+
+/** So many values of a name that was opened are brought into sight. */
+const leastValues = 3;
 
 /** @type {{x: number, y: number} | null} where the pointer is, if in the sidebar. A finger counts until its next tap. */
 let pointer = null;
@@ -17,6 +21,9 @@ let used = null;
 let sorted = null;
 /** @type {HTMLElement | null} the name above which a gap stands in for lines that have gone */
 let spaced = null;
+
+/** The name that has been opened for this list, until its values have been in sight. */
+const opening = perList(() => ({ name: "" }));
 
 const isHeld = () => pointer !== null || sidebar.contains(document.activeElement);
 
@@ -115,6 +122,7 @@ function renew(names) {
   morph($("#names"), names);
   dispatchEvent(new Event("names"));
   unpin();
+  showOpened();
 }
 
 /** @param {string} html the content of #names, with new counts */
@@ -138,12 +146,26 @@ function showOpenValues() {
   if (top < 0 || top > lowest) sidebar.scrollTop += top - sidebar.clientHeight / 3;
 }
 
+/** A name at the lower edge has to leave the pointer, or opening it would seem to do nothing. */
+function showOpened() {
+  const name = opening.name && findLine(opening.name, sidebar);
+  const facet = name && name.querySelector(":scope > .facet");
+  if (!facet || !facet.firstChild) return; // values that take long to count come later
+  opening.name = "";
+
+  const lines = [...facet.querySelectorAll("li")].slice(0, leastValues);
+  const last = lines.at(-1) ?? facet;
+  const isBelow = last.getBoundingClientRect().bottom > Math.min(sidebar.getBoundingClientRect().bottom, innerHeight) + 1;
+  if (isBelow) last.scrollIntoView({ block: "nearest" });
+}
+
 /** @param {Document} page */
 function prepareSwap(page) {
   // After "more", the user goes on from the last value.
   const lastValue = used?.closest(".more") && [...(valuesOf(nameLineOf(used))?.querySelectorAll(":scope > [aria-label] > li") ?? [])].at(-1);
   if (lastValue && used?.matches(":focus")) $(".has", lastValue).focus({ preventScroll: true });
 
+  const opened = used?.ariaExpanded === "false" && sidebar.contains(used) ? idOf(nameLineOf(used)) : "";
   const spot = lastValue || usersSpot();
   const unpin = pin(spot ?? lineInSight());
   hold($("#names", page), !used || used.closest(".more, .among") ? ":not(*)" : "[data-ranked]", spot);
@@ -153,6 +175,8 @@ function prepareSwap(page) {
   queueMicrotask(() => {
     unpin();
     if (!spot || location.hash) showOpenValues();
+    opening.name = opened;
+    showOpened();
     if (focusedName && document.activeElement === document.body) findLine(idOf(focusedName), sidebar)?.querySelector("a")?.focus();
   });
 }

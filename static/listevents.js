@@ -1,15 +1,23 @@
 // @ts-check
-// One page shows many lists, so a script must not keep what it has read from the first. update.js sends these events
-// to the window, in this order:
+// One page shows many lists, so a script must not keep what it has read from the first; see liststate.js. update.js
+// sends these events to the window, in this order:
 //
 //   listrequest  another list was asked for; the old one is still shown
 //   listcancel   it will not come
-//   beforelist   it has arrived; detail is its Document, which a listener may still change
+//   listcheck    it has arrived; detail is a Check. Cancel the event to load the page instead
+//   beforelist   it is about to be shown; detail is its Document, which a listener may still change
 //   list         it is shown; detail is an Update
 import { root } from "./dom.js";
 
 /**
  * @typedef {object} Update
+ * @property {boolean} returns the user has come by Back or Forward
+ */
+
+/**
+ * @typedef {object} Check
+ * @property {URL} url of the list; if a listener changes it, that one is fetched instead
+ * @property {string} [queue] the name under which its columns are remembered
  * @property {boolean} returns the user has come by Back or Forward
  */
 

@@ -1,7 +1,9 @@
 // The live feed: rows put above the others as they arrive, at the pace this browser paints them.
 import { $, announce, count, num, put, root, seqIn, tell } from "./dom.js";
-import { eachList, fetchForList } from "./listevents.js";
+import { eachList, fetchForList, isUpdating } from "./listevents.js";
+import { perList } from "./liststate.js";
 import * as morph from "./morph.js";
+import { isUnreachable, report, tellNews } from "./outage.js";
 import { keepPause, listHeaders, noteRestart, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
@@ -15,21 +17,23 @@ const scroll = $("#scroll");
 const pill = $("#pill");
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
+const feed = perList(() => ({
+  after: 0, // everything up to it is on the page or in waiting: a number, or of several sources a text
+  stays: false, // the reader has opened a message or gone from a row to a control, and has not asked for newer ones since
+  waiting: [], // batches that came while paused, oldest first: {html, count, missed}
+  fresh: 0, // messages in waiting, shown or not
+  unsaid: 0,
+}));
+
 let socket = null;
-let after = 0; // everything up to it is on the page or in waiting: a number, or of several sources a text
 let byHand = false;
-let stays = false; // the reader has opened a message or gone from a row to a control, and has not asked for newer ones since
-let waiting = []; // batches that came while paused, oldest first: {html, count, missed}
-let fresh = 0; // messages in waiting, shown or not
 let attempts = 0;
 let timer = 0;
 let polls = false; // the explorer answers, but its websocket does not get through
-let unsaid = 0;
 let heard = Date.now(); // when the explorer last said something
 let called = 0; // when it was last called
 let offline = false; // the browser says so, and nothing has come since
 let leaving = 0; // when another page began to load, at which Firefox closes the websocket
-let told = ""; // what is said while there is news
 
 let held = false; // the pointer is down in the rows
 let aiming = 0; // a timer while the mouse moves over them
@@ -41,8 +45,8 @@ const reading = () => root.dataset.view === "message";
 
 /** Whether the reader is somewhere that new rows would push away. */
 function busy() {
-  stays ||= reading();
-  if (stays) return true;
+  feed.stays ||= reading();
+  if (feed.stays) return true;
 
   const away = wide.matches ? scroll.scrollTop > 8 : scroll.getBoundingClientRect().top < -40;
   const selection = getSelection();
@@ -84,29 +88,26 @@ function draw() {
   if (!button.dataset.url) return;
   const still = paused();
   const dead = lost();
-  root.toggleAttribute("data-lost", dead);
-  const news = dead ? `No updates since ${moment(new Date(heard))}` : told;
-  label($("#news"), news);
-  $("#news").hidden = !news;
+  report("feed", dead ? `No updates since ${moment(new Date(heard))}.` : "");
   if (still) button.dataset.paused = byHand ? "button" : "auto";
   else delete button.dataset.paused;
   label($(".word", button), dead ? root.dataset.ended || "Reconnecting" : resumable() ? "Resume" : polls ? "Every 5 s" : "Pause");
-  pill.hidden = !(still && fresh > 0);
-  label($("button", pill), `Show ${num(fresh)} new`);
-  if (!still && waiting.length) flush();
+  pill.hidden = !(still && feed.fresh > 0);
+  label($("button", pill), `Show ${num(feed.fresh)} new`);
+  if (!still && feed.waiting.length) flush();
 }
 
 function take(batch) {
-  waiting.push(batch);
-  fresh += batch.count + batch.missed;
-  unsaid += batch.count + batch.missed;
+  feed.waiting.push(batch);
+  feed.fresh += batch.count + batch.missed;
+  feed.unsaid += batch.count + batch.missed;
   let kept = 0;
   // What would fall off the end of the page need not wait for it.
-  for (let i = waiting.length - 1; i >= 0; i--) {
-    kept += waiting[i].count;
+  for (let i = feed.waiting.length - 1; i >= 0; i--) {
+    kept += feed.waiting[i].count;
     if (kept > maxRows && i > 0) {
-      const dropped = waiting.splice(0, i);
-      waiting[0].missed += dropped.reduce((n, b) => n + b.count + b.missed, 0);
+      const dropped = feed.waiting.splice(0, i);
+      feed.waiting[0].missed += dropped.reduce((n, b) => n + b.count + b.missed, 0);
       break;
     }
   }
@@ -114,20 +115,20 @@ function take(batch) {
 }
 
 function flush() {
-  if (!waiting.length) return;
+  if (!feed.waiting.length) return;
   $("#empty")?.remove();
   scroll.classList.remove("bare");
   const before = rows.firstElementChild;
   // Nobody scrolls through what rushes past: where a part of it is left out, a screenful is enough, and drawn sooner.
-  const most = waiting.length === 1 && waiting[0].missed ? innerHeight / 24 : maxRows;
-  const hasOlder = waiting.some((batch) => batch.hasOlder);
-  for (const batch of waiting) {
+  const most = feed.waiting.length === 1 && feed.waiting[0].missed ? innerHeight / 24 : maxRows;
+  const hasOlder = feed.waiting.some((batch) => batch.hasOlder);
+  for (const batch of feed.waiting) {
     if (batch.anew) rows.replaceChildren();
     rows.insertAdjacentHTML("afterbegin", batch.html + (batch.missed ? gap(batch) : ""));
   }
-  waiting = [];
-  fresh = 0;
-  button.dataset.after = after; // where the feed continues if Back restores these rows
+  feed.waiting = [];
+  feed.fresh = 0;
+  button.dataset.after = feed.after; // where the feed continues if Back restores these rows
   // What has no place here any more is a page away.
   if ((hasOlder || rows.children.length > most) && !$("#older a")) $("#older").innerHTML = '<a class="button" rel="next">Older</a>';
   while (rows.children.length > most) rows.lastElementChild.remove();
@@ -143,13 +144,13 @@ function flush() {
 
 /** Numbers of one source are told from what only the explorer can compare. */
 const cursor = (text) => (/^\d+$/.test(text) ? +text : text);
-const upTo = (to) => (typeof to === "string" ? to : Math.max(after, to || 0));
+const upTo = (to) => (typeof to === "string" ? to : Math.max(feed.after, to || 0));
 
 /**
  * The list of one queue takes a number as its cursor, and the list of all queues a row's whole key.
  * @param {string} key
  */
-const cursorAt = (key) => (typeof after === "number" ? seqIn(key) : key);
+const cursorAt = (key) => (typeof feed.after === "number" ? seqIn(key) : key);
 
 /** The page of messages before a cursor, with the same columns. */
 function page(before) {
@@ -193,7 +194,7 @@ function hear() {
 // Numbers on this page mean other messages now.
 function restarted() {
   noteRestart();
-  location.reload();
+  if (!isUpdating()) location.reload(); // or else the list that is on its way is loaded
 }
 
 function receive(event) {
@@ -201,14 +202,14 @@ function receive(event) {
   const message = JSON.parse(event.data);
   switch (message.t) {
     case "rows":
-      after = upTo(message.to);
+      feed.after = upTo(message.to);
       if (message.html || message.skipped) {
         take({ html: message.html || "", count: message.count || 0, missed: message.skipped || 0, to: message.to });
       }
       acknowledge(message.ack || message.to);
       break;
     case "gap":
-      after = upTo(message.to);
+      feed.after = upTo(message.to);
       take({ html: "", count: 0, missed: message.count || 0, to: message.to });
       break;
     case "status":
@@ -236,7 +237,7 @@ function status(message) {
 
 // Where something between the browser and the explorer does not pass websockets, the newest page is asked for instead.
 async function poll() {
-  if (attempts < 2 || !button.dataset.url || document.hidden || root.dataset.ended) return;
+  if (attempts < 2 || !button.dataset.url || document.hidden || root.dataset.ended || isUnreachable()) return;
   try {
     const url = new URL(button.dataset.page, location);
     for (const column of new URL(button.dataset.url, location).searchParams.getAll("telling")) url.searchParams.append("telling", column);
@@ -252,8 +253,8 @@ async function poll() {
     hear();
     const all = [...$("#rows", page).children].filter((row) => row.dataset.seq);
     // Of several sources the page is shown whole: only the explorer knows what is new on it.
-    const added = typeof to === "number" ? all.filter((row) => seqIn(row.dataset.seq) > after) : to === after ? [] : all;
-    after = to;
+    const added = typeof to === "number" ? all.filter((row) => seqIn(row.dataset.seq) > feed.after) : to === feed.after ? [] : all;
+    feed.after = to;
     const [keys, chart, total] = ["#names", "#chart", "#total"].map((part) => $(part, page)?.innerHTML);
     status({ html: $("#broker", page)?.outerHTML, keys, chart, total });
     const html = added.map((row) => row.outerHTML).join("");
@@ -269,7 +270,7 @@ function connect() {
   if (socket || !button.dataset.url || document.hidden || root.dataset.ended) return;
   const url = new URL(button.dataset.url, location);
   url.protocol = location.protocol === "https:" ? "wss:" : "ws:";
-  const from = after;
+  const from = feed.after;
   url.searchParams.set("after", from);
   url.searchParams.set("run", button.dataset.run);
   if (calm.matches) url.searchParams.set("slow", "1");
@@ -277,7 +278,7 @@ function connect() {
   socket = ws;
   called = Date.now();
   ws.onopen = () => {
-    if (from !== after) { // asked for meanwhile: it would come twice
+    if (from !== feed.after) { // asked for meanwhile: it would come twice
       disconnect();
       connect();
       return;
@@ -320,9 +321,9 @@ export function restart(replace) {
 
   disconnect();
   replace();
-  waiting = [];
-  fresh = 0;
-  after = cursor(button.dataset.after);
+  feed.waiting = [];
+  feed.fresh = 0;
+  feed.after = cursor(button.dataset.after);
   connect();
   return true;
 }
@@ -346,7 +347,7 @@ export function showNew() {
   if (!button?.dataset.url) return;
   if (rows.contains(document.activeElement)) document.activeElement.blur();
   if (rows.contains(getSelection().anchorNode)) getSelection().removeAllRanges();
-  stays = false;
+  feed.stays = false;
   flush();
   scroll.scrollTop = 0;
   if (!wide.matches && scroll.getBoundingClientRect().top < 0) scroll.scrollIntoView();
@@ -360,8 +361,7 @@ function noticeRestart() {
   sessionStorage.removeItem("headerglass-restarted");
   if (!before || before.startsWith(started)) return;
 
-  told = `headerglass restarted at ${moment(new Date(started))}`;
-  Object.assign($("#news"), { textContent: told, hidden: false });
+  tellNews(`headerglass restarted at ${moment(new Date(started))}`);
 }
 
 export function start() {
@@ -375,7 +375,7 @@ export function start() {
   for (const [target, type] of [[scroll, "scroll"], [document, "scroll"], [document, "selectionchange"], [rows, "focusin"], [rows, "focusout"]]) {
     target.addEventListener(type, () => requestAnimationFrame(draw), { passive: true });
   }
-  rows.addEventListener("focusout", (event) => (stays ||= event.relatedTarget !== null));
+  rows.addEventListener("focusout", (event) => (feed.stays ||= event.relatedTarget !== null));
   rows.addEventListener("pointerdown", (event) => {
     held = !event.button;
     draw();
@@ -384,6 +384,11 @@ export function start() {
   for (const part of [rows, pill]) part.addEventListener("pointermove", aim, { passive: true });
   document.addEventListener("visibilitychange", () => (document.hidden ? disconnect() : connect()));
   addEventListener("session", connect);
+  addEventListener("reachable", () => {
+    attempts = Math.min(attempts, 1); // the websocket has failed with the server, which is no reason to poll
+    if (socket?.readyState !== WebSocket.OPEN) disconnect();
+    connect();
+  });
   addEventListener("beforeunload", () => (leaving = Date.now()));
   addEventListener("pagehide", disconnect);
   addEventListener("pageshow", (event) => event.persisted && connect());
@@ -399,8 +404,8 @@ export function start() {
   setInterval(watch, 1000);
   setInterval(poll, 5000);
   setInterval(() => {
-    if (unsaid) announce(count(unsaid, "new message"));
-    unsaid = 0;
+    if (feed.unsaid) announce(count(feed.unsaid, "new message"));
+    feed.unsaid = 0;
   }, 10000);
   eachList(subscribe);
 }
@@ -411,15 +416,12 @@ export function start() {
  */
 function subscribe(update) {
   disconnect();
-  waiting = [];
-  fresh = unsaid = 0;
   heard = Date.now();
-  if (update) told = "";
   if (update && !polls) attempts = 0;
-  root.removeAttribute("data-lost");
-  after = cursor(button.dataset.after);
+  report("feed", "");
+  feed.after = cursor(button.dataset.after);
   byHand = wasPaused();
-  stays = button.dataset.paused === "auto"; // of the rows that Back has restored
+  feed.stays = button.dataset.paused === "auto"; // of the rows that Back has restored
   draw();
   connect();
 }

@@ -4,6 +4,7 @@
 // The URL of a live list means "the newest messages", so loading it again on Back would show other rows. A list that
 // stands still is therefore saved when it is left. The feed then counts the new messages from the saved cursor.
 import { $, $$, root } from "./dom.js";
+import { perList } from "./liststate.js";
 import { scrolledIn } from "./message-sections.js";
 
 /**
@@ -112,10 +113,18 @@ export const noteRestart = () => sessionStorage.setItem("headerglass-restarted",
 /** @param {string | undefined} href */
 const withSidebar = (href) => withParameters(href, sidebarParameters, location.search);
 
-/** The query string that the list came with. Back changes the location before its list is left. */
-let listQuery = location.search;
+/**
+ * The query string that the list came with, its name in the history, and how far the window is scrolled in it. Back and
+ * Forward change the location, and scroll the window for the other list, before this one is left.
+ */
+const shown = perList(() => ({ query: location.search, name: history.state?.list, top: scrollY }));
 
-const listKey = () => zone + withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], listQuery);
+function noteScroll() {
+  shown.name ??= history.state?.list;
+  if ((history.state?.list ?? shown.name) === shown.name) shown.top = scrollY;
+}
+
+const listKey = () => zone + withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], shown.query);
 
 /** @param {string} selector */
 const seqOf = (selector) => $(selector)?.getAttribute("data-seq") || undefined;
@@ -152,7 +161,7 @@ function savePlace() {
       // Any other list is the same when it is loaded again, or has a search to finish.
       html: live.dataset.url && !$("#search") ? markupOf(scroll) : "",
       feed: { ...live.dataset },
-      scrolled: [scroll.scrollTop, scrollY],
+      scrolled: [scroll.scrollTop, shown.top],
       seq: seqOf("#rows tr:is(.sel, :focus-within)"),
       top: rowTop(),
     });
@@ -183,7 +192,6 @@ function restoreRows(place) {
  * @param {import("./listevents.js").Update} [update]
  */
 export function restorePlace(update) {
-  listQuery = location.search;
   const { left, places = [] } = saved();
   const same = places.find((place) => place.source === source && place.list === listKey());
   const open = seqOf("#inspector article");
@@ -206,5 +214,8 @@ export function restorePlace(update) {
   if (link instanceof HTMLElement) link.focus({ preventScroll: returns });
 }
 
+addEventListener("scroll", noteScroll);
+addEventListener("listrequest", noteScroll); // the event of the last scroll may be still to come
+addEventListener("pagehide", noteScroll);
 addEventListener("pagehide", savePlace);
 addEventListener("beforelist", savePlace);

@@ -1,9 +1,11 @@
 // The list: opening messages beside it, moving through it, and its width.
 import { isPlainClick as plain, urlOfForm } from "./clicks.js";
-import { $, $$, announce, on, remember, root, tell } from "./dom.js";
+import { $, $$, announce, on, remember, root } from "./dom.js";
 import { inspect, isInspected } from "./inspect.js";
 import { eachList, isUpdating } from "./listevents.js";
+import { perList } from "./liststate.js";
 import { currentSection, markTab, onCurrentTab, scrolledIn, scrollToSection, showsSections, tabAtTop } from "./message-sections.js";
+import { awaitAnswer, isLost, leave, report, troubleOf, unreachable } from "./outage.js";
 import { keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
 import { isAtOtherList, pushURL, showList } from "./update.js";
 
@@ -40,7 +42,7 @@ let loading = false;
 let awaited = null; // the one request whose answer may still replace the inspector
 let opening = 0; // a timer, so that holding a key down opens only the message where it stops
 let stepsAhead = 0; // steps beyond the rows, which wait for the links of the message that is loading
-let listScroll = 0; // of the window, while a message hides the list or its cause
+const hidden = perList(() => ({ listScroll: 0 })); // of the window, while a message hides the list or its cause
 let readingTop = 0; // how far the reader has scrolled within a section, which a shorter message does not change
 let placedTop = 0; // how far the message that is shown could follow
 
@@ -53,7 +55,7 @@ const focusedArrow = () => document.activeElement.closest("#inspector nav a")?.r
 /** Replaces what the inspector shows. Requests go one at a time, so that the last one wins. */
 export async function go(url, push = url) {
   if (!window.htmx || !pane || root.dataset.view === "full") {
-    location.assign(url);
+    leave(() => location.assign(url));
     return;
   }
   wanted = { url, push };
@@ -162,7 +164,7 @@ export function back() {
   if (root.dataset.view === "list" || !close) return;
   if (!rows || hasInvalidFilter() || isUpdating()) {
     showList(close.href);
-    return;
+    if (!rows || hasInvalidFilter() || !isLost()) return; // in an outage, a narrow window must get its list back
   }
   pushURL(close.href);
   closeMessage();
@@ -177,14 +179,14 @@ function closeMessage() {
   root.dataset.view = "list";
   document.title = document.title.replace(/#\d+ · /, "");
   select("");
-  scrollTo(0, listScroll);
+  scrollTo(0, hidden.listScroll);
   document.activeElement.blur(); // after Back, the browser resets a focus that has not changed
   ($(`tr[data-seq="${seq}"] a`, rows) || $("a[tabindex='0']", rows))?.focus();
 }
 
 function showInspector() {
   if (root.dataset.view !== "list") return;
-  listScroll = scrollY;
+  hidden.listScroll = scrollY;
   root.dataset.view = "message";
 }
 
@@ -206,19 +208,35 @@ function enterSection(name, isClick) {
 export const takesArrow = ({ target, shiftKey }) => !shiftKey && rows?.offsetParent &&
   target.matches("body, #main, #list, #list *, #inspector :is(a, button, summary):not(.menu[open] *)");
 
-/** Keeps the marked row with the message that is shown, when another cannot be loaded. */
-function unreachable() {
-  cancelOpening();
+/** Keeps the marked row with the message that is shown, unless Back or Forward has changed the URL already. */
+function markShown() {
   const shown = $("#link") && new URL($("#link").dataset.link, location);
-  if (!rows || !messagePath.test(location.pathname) || shown?.pathname === location.pathname) {
-    select(shownSeq());
-    tell("headerglass cannot be reached");
-    return;
-  }
+  if (!messagePath.test(location.pathname) || shown?.pathname === location.pathname) select(shownSeq());
+}
 
-  // Back or Forward has changed the URL already.
-  pane.innerHTML = '<div class="empty problem" role="alert"><h1>headerglass cannot be reached</h1><a class="button" href="">Try again</a></div>';
-  arrived();
+/**
+ * Asks for a message that has not come together with its list, because update.js waits for the end of an outage.
+ * @param {string} trouble
+ */
+function askWithList(trouble) {
+  const url = awaited.request.action;
+  cancelOpening();
+  if (!rows || hasInvalidFilter()) return leave(() => location.assign(url), true);
+
+  markShown();
+  report("list", trouble);
+  showList(url);
+}
+
+/** Gives up the request for a message if it gets no answer. */
+function limitWait(ctx) {
+  const stopWaiting = awaitAnswer("message", () => ctx.request.abort());
+  document.addEventListener("htmx:finally:request", function end({ detail }) {
+    if (detail.ctx !== ctx) return;
+    document.removeEventListener("htmx:finally:request", end);
+    stopWaiting();
+    report("message", "");
+  });
 }
 
 function arrived() {
@@ -252,9 +270,10 @@ function answered(event) {
   if (pane.scrollTop !== placedTop) readingTop = scrolledIn();
 
   // A proxy answers in place of an explorer that is down.
-  if (response.status > 500 && !ctx.text.includes('id="close"')) {
+  const trouble = troubleOf(response.raw);
+  if (trouble && !ctx.text.includes('id="close"')) {
     event.preventDefault();
-    return unreachable();
+    return askWithList(trouble);
   }
 
   // After Back, the message of an earlier run may have another number.
@@ -336,10 +355,13 @@ export function start() {
     if (hasInvalidFilter() || isUpdating()) { // the message comes with the list that is on its way
       event.preventDefault();
       showList(awaited.request.action);
+      if (isLost()) markShown();
+    } else {
+      limitWait(awaited);
     }
   });
   document.addEventListener("htmx:after:request", answered);
-  document.addEventListener("htmx:error", ({ detail }) => detail.ctx === awaited && unreachable());
+  document.addEventListener("htmx:error", ({ detail }) => detail.ctx === awaited && askWithList(unreachable));
 
   // The row that was pressed is the one that is meant, whatever has come under the pointer since.
   let pressed = null;
@@ -408,11 +430,10 @@ export function start() {
     if (new URL(location).searchParams.has("all")) query.set("all", 1);
     showList(withTab(`?${query}&ifmatch=1`), form);
   });
-  on("submit", "#filter, #options", (_, form) => {
+  on("formdata", "#filter, #options", ({ formData }) => {
     if (rows) return; // clicks.js leaves out the empty fields
-    for (const field of form.elements) if (field.name && !field.value) field.disabled = true;
+    for (const name of new Set(formData.keys())) if (!formData.getAll(name).some(Boolean)) formData.delete(name);
   });
-  addEventListener("pageshow", () => $$(".bar :disabled").forEach((field) => (field.disabled = false)));
   splitter();
 }
 

@@ -22,13 +22,12 @@ function show(ended) {
 
   notice.hidden = !ended;
   root.dataset.ended = ended ? "Signed out" : ""; // the list shows it as the state of its feed
-  root.toggleAttribute("data-lost", ended);
   dispatchEvent(new Event("session"));
 }
 
 setInterval(check, pollMs);
 document.addEventListener("visibilitychange", check);
-new MutationObserver(check).observe(root, { attributeFilter: ["data-lost"] }); // a feed has just closed
+addEventListener("outage", check); // a feed has just closed
 
 // The rows that are saved for Back must not outlast the session. They are saved on pagehide, so this runs after that.
 document.getElementById("logout")?.addEventListener("submit", () => addEventListener("pagehide", () => sessionStorage.clear()));

@@ -91,7 +91,7 @@ var staticImport = regexp.MustCompile(`(?:\bfrom|\bimport)"\./([^"]+)"`)
 // The first view waits for prefs.js, app.js, and whatever they import statically. Each is compressed by itself, as it
 // travels. The bound is on what is written here, so htmx comes on top.
 func TestScriptsAreSmall(t *testing.T) {
-	const bound = 29_500
+	const bound = 32_500
 
 	a, err := New()
 	if err != nil {

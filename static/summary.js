@@ -40,6 +40,7 @@ export function summarise() {
   on("pointerdown", "#chart svg", brush);
   on("click", "#chart svg", (event) => event.preventDefault());
   eachList(() => $("#search") || complete()); // else after the search, which would have to wait for it
+  addEventListener("reachable", complete);
 }
 
 let brushing = false;

@@ -1,9 +1,12 @@
 // @ts-check
 // Changes the list without loading a page: this fetches the server's page for the new URL, and swap.js shows it.
-// Only the latest request counts, and it carries every change since the list that is shown.
+// Only the latest request counts, and it carries every change since the list that is shown. In an outage it stays on
+// its way until the server answers.
 import { combine } from "./combine.js";
 import { $, $$, root } from "./dom.js";
-import { hasSameShape, noteRequest, swap } from "./swap.js";
+import { noteRequest } from "./liststate.js";
+import { fetchUntilAnswered, isLost, leave, report } from "./outage.js";
+import { hasSameShape, swap } from "./swap.js";
 
 /** Export and the actions take the messages of the list that is shown, which the user has just turned away from. */
 const takers = ".files, #choice .takes, :is(.bar, #cause, #inspector) :is([href*='/actions'], [action*='/actions']):not(#choice)";
@@ -30,12 +33,12 @@ export function pushURL(url) {
 }
 
 /** @param {string} name @param {unknown} [detail] */
-const send = (name, detail) => dispatchEvent(new CustomEvent(name, { detail }));
+const send = (name, detail) => dispatchEvent(new CustomEvent(name, { detail, cancelable: true }));
 
 /** @param {boolean} isBusy */
 function setBusy(isBusy) {
   root.toggleAttribute("data-updating", isBusy);
-  $("#list")?.setAttribute("aria-busy", String(isBusy));
+  $("#list")?.setAttribute("aria-busy", String(isBusy && !isLost())); // the list must stay readable for a long wait
   for (const control of $$(takers)) control.inert = isBusy;
 }
 
@@ -45,6 +48,7 @@ function finish() {
   clicks = [];
   isLoading = false;
   setBusy(false);
+  report("list", "");
 }
 
 function cancel() {
@@ -88,6 +92,26 @@ function awaitRelease() {
 }
 
 /**
+ * Fetches a list as a load would show it, with the columns that this browser remembers.
+ * @param {URL} url
+ * @param {boolean} returns
+ * @param {AbortSignal} signal
+ * @returns {Promise<{page: Document, url: URL} | null>} null if only a load can show the answer
+ */
+async function fetchPage(url, returns, signal) {
+  // The page's own URL may have a login, which fetch refuses.
+  const answer = await fetchUntilAnswered(location.origin + url.pathname + url.search, signal);
+  if (!answer?.response.ok) return null;
+
+  const page = new DOMParser().parseFromString(answer.text, "text/html");
+  const check = { url: new URL(url.hash, answer.response.url), queue: page.documentElement.dataset.queue, returns };
+  const { href } = check.url;
+  if (!hasSameShape(page) || !send("listcheck", check)) return null;
+
+  return check.url.href === href ? { page, url: check.url } : fetchPage(check.url, returns, signal);
+}
+
+/**
  * @param {URL} url
  * @param {Element | undefined} control
  * @param {boolean} returns by Back or Forward, which has set the URL already
@@ -101,23 +125,21 @@ async function fetchList(url, control, returns) {
   noteRequest(control);
   send("listrequest", control);
 
-  let page;
+  let list;
   try {
-    // The page's own URL may have a login, which fetch refuses.
-    const response = await fetch(location.origin + url.pathname + url.search, { headers: { Accept: "text/html" }, signal });
-    page = new DOMParser().parseFromString(await response.text(), "text/html");
+    list = await fetchPage(url, returns, signal);
     await released;
     signal.throwIfAborted();
-    if (!response.ok || !hasSameShape(page)) return load(url);
+    if (!list) return load(url);
 
-    enter(new URL(url.hash, response.url), returns); // Safari throws if that happens too often
+    enter(list.url, returns); // Safari throws if that happens too often
   } catch {
     return signal.aborted || load(url);
   }
 
   finish();
-  send("beforelist", page);
-  swap(page, returns);
+  send("beforelist", list.page);
+  swap(list.page);
   send("list", { returns });
 }
 
@@ -128,7 +150,7 @@ async function fetchList(url, control, returns) {
  */
 export function showList(href, control) {
   const url = new URL(href, location.href);
-  if (!$("#rows") || $("#q-error")) return location.assign(url); // the links of an invalid filter's page lack it
+  if (!$("#rows") || $("#q-error")) return leave(() => location.assign(url)); // the links of an invalid filter's page lack it
 
   const replacesFilter = wanted && combine(url, wanted);
   if (replacesFilter && !control?.closest("#keys, #inspector")) clicks = [];
@@ -168,6 +190,7 @@ if ($("#rows")) {
     pushURL(/** @type {CustomEvent} */ (event).detail.history.path);
   });
 
+  addEventListener("outage", () => wanted && setBusy(true));
   addEventListener("pointerdown", (event) => event.button || awaitRelease(), { capture: true });
   // Enter in a row's checkbox submits this form, although its buttons are inert.
   $("#choice")?.addEventListener("submit", (/** @type {Event} */ event) => wanted && event.preventDefault());

@@ -29,6 +29,13 @@ var only = flag.String("only", "", "states that TestScreens visits, separated by
 
 const csp = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
 
+// newMux answers the probe that a page without a live feed sends.
+func newMux() *http.ServeMux {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
+	return mux
+}
+
 // fixtureServer serves each fixture at /NAME, and the list also at /, under the policy that the
 // explorer sets. feed answers the live feed; each request for one is put into opens, if there is
 // one.
@@ -38,7 +45,7 @@ func fixtureServer(t testing.TB, feed func(*websocket.Conn), opens chan<- *http.
 	if err != nil {
 		t.Fatal(err)
 	}
-	mux := http.NewServeMux()
+	mux := newMux()
 	for _, f := range fixtures(t, assets) {
 		page := fixturePage(f)
 		serve := func(w http.ResponseWriter, r *http.Request) {

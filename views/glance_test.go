@@ -36,7 +36,7 @@ func longHeadersSite(t *testing.T) string {
 		}
 	})
 
-	mux := http.NewServeMux()
+	mux := newMux()
 	mux.Handle("/", fixtureServer(t, silent, nil).Config.Handler)
 	mux.HandleFunc("/m/1", func(w http.ResponseWriter, r *http.Request) {
 		var p Page

@@ -272,7 +272,7 @@ func arrayServer(t *testing.T) *httptest.Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mux := http.NewServeMux()
+	mux := newMux()
 	table := viewtest.BigArray(3000)
 	mux.HandleFunc("GET /m/{seq}", func(w http.ResponseWriter, r *http.Request) {
 		q, _ := address.Parse(r.URL.Query())

@@ -213,10 +213,10 @@ func TestFirstViewIsLight(t *testing.T) {
 			withoutImports += len(linked.Gzip)
 		}
 		t.Logf("%s: %s, everything %d bytes compressed, %d without imports", f.name, parts, sum, withoutImports)
-		if withoutImports > 60_000 {
+		if withoutImports > 61_500 {
 			t.Errorf("%s: the page and the files that it links weigh %d bytes", f.name, withoutImports)
 		}
-		if sum > 88_000 {
+		if sum > 91_000 {
 			t.Errorf("%s: the first view weighs %d bytes", f.name, sum)
 		}
 	}

@@ -56,7 +56,7 @@ func TestTopBarNamesTheQueueOnOneLine(t *testing.T) {
 		}
 	}
 
-	mux := http.NewServeMux()
+	mux := newMux()
 	mux.Handle("/", fixtureServer(t, silent, nil).Config.Handler)
 	for i, frame := range frames {
 		mux.HandleFunc("/bar"+strconv.Itoa(i), func(w http.ResponseWriter, r *http.Request) {

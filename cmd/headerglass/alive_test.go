@@ -24,7 +24,7 @@ func TestDeadFeedInBrowser(t *testing.T) {
 	const (
 		word = `document.querySelector("#live .word").textContent.trim()`
 		news = `document.querySelector("#news").checkVisibility() && document.querySelector("#news").textContent`
-		dead = `/^No updates since \d\d:\d\d:\d\d$/.test(` + news + `) && ` + word + ` === "Reconnecting"`
+		dead = `/No updates since \d\d:\d\d:\d\d\./.test(` + news + `) && ` + word + ` === "Reconnecting"`
 		// The same amber stands on the state, which says "consuming" still.
 		amber = `getComputedStyle(document.querySelector("#status")).color === getComputedStyle(document.querySelector("#news")).color`
 		well  = `document.querySelector("#news").hidden && ` + word + ` === "Pause"`

@@ -193,7 +193,8 @@ func TestNodeListIsUpdatedInPlace(t *testing.T) {
 		{"beside a message", checkNoLoadBesideAMessage},
 		{"on the page of a cause", checkNoLoadForACause},
 		{"the request starts at once", checkRequestStartsAtOnce},
-		{"a failed request loads the URL", checkFailureLoads},
+		{"another kind of answer loads the URL", checkOtherAnswerLoads},
+		{"a failed request is repeated", checkFailureIsRepeated},
 		{"typed text stays", checkTypedTextStays},
 		{"a row opens after a tick", checkRowAfterTick},
 		{"changes add up", checkChangesAddUp},
@@ -309,7 +310,25 @@ func checkRequestStartsAtOnce(u *listUser) {
 	u.awaitTrue("the list looks ready", "!("+looksBusy+")")
 }
 
-func checkFailureLoads(u *listUser) {
+func checkFailureIsRepeated(u *listUser) {
+	u.ignoreConsole()
+	for name, handler := range map[string]http.HandlerFunc{
+		"a proxy's error":    badGateway,
+		"a proxy's 404":      http.NotFound,
+		"a cut response":     func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Length", "1000") },
+		"the server is busy": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) },
+	} {
+		u.t.Log(name)
+		u.start(tenantsOpen)
+		u.gate.replaceNext(handler)
+		u.useValue("acme", ".check")
+		u.shows("tenant = 'acme'")
+		u.is(`document.querySelector("#news").hidden`, "true")
+		u.hasLoaded(0)
+	}
+}
+
+func checkOtherAnswerLoads(u *listUser) {
 	u.ignoreConsole()
 	changed := func(old, new string) http.HandlerFunc {
 		html := string(get(u.t, u.backend+tenantsOpen, http.StatusOK))
@@ -322,10 +341,7 @@ func checkFailureLoads(u *listUser) {
 	}
 
 	for name, handler := range map[string]http.HandlerFunc{
-		"an error": func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "Bad Gateway", http.StatusBadGateway) },
-		"a cut response": func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Length", "1000")
-		},
+		"a refusal":     func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "Unauthorized", http.StatusUnauthorized) },
 		"a login":       func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<h1>Sign in</h1>") },
 		"another run":   changed(`data-run="`, `data-run="x`),
 		"other scripts": changed(`</head>`, `<script src="/new.js"></script></head>`),

@@ -39,6 +39,23 @@ func holdModule(t *testing.T, site, module string) (proxied string, release func
 	return server.URL, release
 }
 
+// withoutScripts proxies a site and empties its scripts. Unlike openWithoutScripts, that lasts beyond the first page.
+func withoutScripts(t *testing.T, site string) string {
+	t.Helper()
+	target, err := url.Parse(site)
+	noError(t, err)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if path.Ext(r.URL.Path) == ".js" {
+			w.Header().Set("Content-Type", "text/javascript")
+			return
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
 func TestInputIsKeptWhileAScriptLoads(t *testing.T) {
 	site := demo(t, "--rate", "0", "--messages", "20")
 	awaitStored(t, site, 20)

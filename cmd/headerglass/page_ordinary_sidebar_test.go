@@ -198,8 +198,16 @@ func TestEveryValueCanBeReached(t *testing.T) {
 	site := ordinaryOrders().serve(t, 0)
 	contacts := ordinaryContacts().serve(t, 0)
 
-	for name, open := range map[string]func(*newcomer, string){"with scripts": (*newcomer).open, "without": (*newcomer).openWithoutScripts} {
+	for name, hasScripts := range map[string]bool{"with scripts": true, "without": false} {
 		t.Run(name, func(t *testing.T) {
+			site, contacts := site, contacts
+			if !hasScripts {
+				site, contacts = withoutScripts(t, site), withoutScripts(t, contacts)
+			}
+			open := func(p *newcomer, path string) {
+				p.awaitTrue("the last page had scripts, or none", fmt.Sprintf(`document.documentElement.matches(".js") === %t`, hasScripts))
+				p.open(path)
+			}
 			p := visit(t, site)
 			defer p.leave()
 			p.resize(1280)

@@ -260,10 +260,11 @@ func TestAnOpenedQueueOutlivesARestart(t *testing.T) {
 	x.stop()
 	p.reads("#news", "No updates since")
 	p.hitAmong("#rows tr:not(.sel) a", "Message")
-	p.reads("#toast", "cannot be reached")
+	p.reads("#news", "shows what you have asked for")
 	p.awaitTrue("the open message's row is marked", fmt.Sprintf(`document.querySelector("#rows .sel").dataset.seq === "orders:%d"`, seq))
 	p.picture("outage")
 
+	seq-- // the row that was clicked
 	x.start()
 	p.reads("h1", "orders is not open")
 	p.click("Open orders…")

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +29,11 @@ var (
 	contradictionScript string
 )
 
-// After any click, key, Back or restart, the box, the URL, the list and the opened message agree.
+// narrowWindow shows the list or a message, and the sidebar only on request.
+const narrowWindow = 800
+
+// After any click, key, Back or restart, the box, the URL, the list and the opened message agree, and the page has
+// nothing that a load would reset.
 func TestRandomWalkFindsNoContradiction(t *testing.T) {
 	testtier.Journey(t)
 	walkThroughDemos(t, *walkSeed, *walkSeeds)
@@ -56,6 +61,9 @@ func walkThroughDemos(t *testing.T, first, seeds uint64) {
 		t.Run(fmt.Sprint("opened queues ", seed), func(t *testing.T) {
 			w := newWalk(t, startQueuesToOpen(t), seed)
 			w.click([]string{"errors", "orders"}[seed%2])
+			if seed%2 == 1 {
+				w.resize(narrowWindow)
+			}
 			w.run(*walkSteps)
 		})
 	}
@@ -74,6 +82,10 @@ func walkThroughStillQueue(t *testing.T, first, seeds uint64) {
 			}
 			w.open(tenantsOpen + "&facet=i")
 			w.run(*walkSteps)
+
+			w.resize(narrowWindow)
+			w.open("/?facet=region&facet=i&sidebar=1&facet=tenant#facet")
+			w.run(*walkSteps / 2)
 		})
 	}
 }
@@ -87,6 +99,7 @@ type randomWalk struct {
 	taken    []string
 
 	standsStill bool // no message arrives or leaves
+	wasOurs     bool // the last step has ended on a page of the explorer
 }
 
 func newWalk(t *testing.T, x *restartable, seed uint64) *randomWalk {
@@ -95,6 +108,7 @@ func newWalk(t *testing.T, x *restartable, seed uint64) *randomWalk {
 	w := &randomWalk{newcomer: visitRestartable(t, x), explorer: x, seed: seed, random: random}
 	_, err := chromedp.Call(w.ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: watchScript})
 	noError(t, err)
+	w.moveToTokyo()
 	w.open("/")
 
 	t.Cleanup(func() {
@@ -132,7 +146,7 @@ func (w *randomWalk) run(steps int) {
 
 		w.taken = append(w.taken, did)
 		w.awaitAgreement()
-		w.taken[i] += " → " + strings.TrimPrefix(awaited[string](w.t, w.ctx, "the URL", "location.href"), w.site)
+		w.taken[len(w.taken)-1] += " → " + strings.TrimPrefix(awaited[string](w.t, w.ctx, "the URL", "location.href"), w.site)
 		i++
 	}
 }
@@ -142,6 +156,7 @@ func (w *randomWalk) isUp() bool { return w.explorer.end != nil }
 func (w *randomWalk) stopExplorer() string {
 	w.explorer.saysBadGateway.Store(w.random.IntN(2) == 0)
 	w.explorer.stop()
+	w.awaitTrue("the outage shows", `"lost" in document.documentElement.dataset`)
 	return fmt.Sprint("stop the explorer; a proxy answers: ", w.explorer.saysBadGateway.Load())
 }
 
@@ -156,9 +171,11 @@ func (w *randomWalk) startExplorer() string {
 // anySteps takes one step, or changes the list several times without waiting.
 func (w *randomWalk) anySteps() string {
 	switch n := w.random.IntN(100); {
-	case n < 50 || !w.isUp():
+	case n < 20:
+		return w.leaveState()
+	case n < 55:
 		return w.anyStep()
-	case n < 75:
+	case n < 80 || !w.isUp():
 		return w.changeList()
 	}
 
@@ -187,7 +204,7 @@ func (w *randomWalk) changeList() string {
 	selector := pickOne(w.random, []string{
 		"#names .check", "#names .check", "#names .check", "#names [data-is] > .has", "#names .not", "#names .clear", rangeField,
 		"#names [aria-expanded=false]", "#names [aria-expanded]", ".rows thead a[href*='sort=']", ".pager a",
-		"#rows [data-seq] .time", "#rows .pick", "#close", "#q-clear",
+		"#rows [data-seq] .time", "#rows .pick", "#close", "#q-clear", "#sidebar-toggle",
 	})
 
 	// The pager and most names are out of sight.
@@ -214,14 +231,12 @@ func (w *randomWalk) anyStep() string {
 	onward := ".problem .button, .ask .go, .queue-page .cause"
 
 	switch n := w.random.IntN(100); {
-	case n < 15 && w.isUp():
+	case n < 15:
 		return w.clickAny(onward)
 	case n < 42:
 		return w.clickAny(pickOne(w.random, inPlace))
-	case n < 72 && w.isUp():
-		return w.clickAny(pickOne(w.random, elsewhere))
 	case n < 72:
-		return ""
+		return w.clickAny(pickOne(w.random, elsewhere))
 	case n < 82:
 		return w.pressKeys(pickOne(w.random, []string{"j", "k", "jjj", "G", kb.Escape, "j" + kb.Escape, kb.Enter, "u", "o", "c", "f"}))
 	case n < 90:
@@ -296,7 +311,7 @@ func (p *newcomer) clickCross() {
 func (w *randomWalk) typeInBox() string {
 	text := pickOne(w.random, []string{"tenant = acme", "$seq > 3", "declined", "x-death", "tenant = (", kb.Backspace})
 	ending := pickOne(w.random, []string{kb.Enter, kb.Enter, kb.Enter, kb.Escape, ""})
-	if !w.isUp() || w.clickAny("#filter #q") == "" {
+	if w.clickAny("#filter #q") == "" {
 		return ""
 	}
 
@@ -307,6 +322,13 @@ func (w *randomWalk) typeInBox() string {
 func (w *randomWalk) awaitAgreement() {
 	w.t.Helper()
 	w.awaitNoContradiction(fmt.Sprint("walk-", w.seed), w.isUp(), w.standsStill)
+
+	// Only the browser's own buttons can lead to its error page.
+	isOurs := eval[bool](w.t, w.ctx, `!!document.querySelector(".brand")`)
+	if w.wasOurs && !isOurs && !slices.Contains([]string{"back", "forward"}, w.taken[len(w.taken)-1]) {
+		w.t.Fatal("the page has been left during an outage")
+	}
+	w.wasOurs = isOurs
 }
 
 // awaitNoContradiction fails if a page with watchScript has not come to rest in agreement in time.

@@ -70,8 +70,8 @@ func (e Engine) driver(t *testing.T, downloads string) (program string, capabili
 }
 
 // Start opens a browser on a virtual screen of its own, and so with a clipboard of its own. Both end with the test.
-// A missing program is handled as by programs.Need.
-func Start(t *testing.T, engine Engine) *Browser {
+// A missing program is handled as by programs.Need. env has further environment variables, such as TZ.
+func Start(t *testing.T, engine Engine, env ...string) *Browser {
 	t.Helper()
 	testtier.Needs(t, "browser")
 	if testing.Short() {
@@ -80,7 +80,7 @@ func Start(t *testing.T, engine Engine) *Browser {
 
 	b := &Browser{t: t, Downloads: t.TempDir()}
 	program, capabilities := engine.driver(t, b.Downloads)
-	driver := startDriver(t, program, environment(t, b.Downloads))
+	driver := startDriver(t, program, append(environment(t, b.Downloads), env...))
 
 	var session struct{ SessionID string }
 	if err := send(http.MethodPost, driver+"/session", object{"capabilities": object{"alwaysMatch": capabilities}}, &session); err != nil {
@@ -89,7 +89,7 @@ func Start(t *testing.T, engine Engine) *Browser {
 	b.session = driver + "/session/" + session.SessionID
 	t.Cleanup(func() { _ = send(http.MethodDelete, b.session, nil, nil) })
 
-	b.post("/window/rect", object{"width": screenWidth, "height": screenHeight})
+	b.Resize(screenWidth, screenHeight)
 	return b
 }
 

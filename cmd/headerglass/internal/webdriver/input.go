@@ -9,6 +9,7 @@ import (
 
 // WebDriver's codes of keys that are no letters.
 const (
+	Backspace  = "\ue003"
 	Enter      = "\ue007"
 	Shift      = "\ue008"
 	Control    = "\ue009"
@@ -69,6 +70,19 @@ func (b *Browser) Click(selector, text string) {
 	b.t.Helper()
 	b.PointAt(selector, text)
 	b.pointer(press()...)
+}
+
+// ClickWith is Click while a key such as Shift is held.
+func (b *Browser) ClickWith(modifier, selector string) {
+	b.t.Helper()
+	b.PointAt(selector, "")
+
+	held := strokes(modifier)
+	pause := object{"type": "pause"}
+	b.post("/actions", object{"actions": []object{
+		{"type": "key", "id": "keyboard", "actions": []object{held[0], pause, pause, held[1]}},
+		{"type": "pointer", "id": "mouse", "actions": slices.Concat([]object{pause}, press(), []object{pause})},
+	}})
 }
 
 // Point is a position in the window.

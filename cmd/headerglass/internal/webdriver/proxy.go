@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -64,11 +65,14 @@ func addRecorder(response *http.Response) error {
 }
 
 // CheckErrors fails the test if a page behind [RecordErrors] has had an error since the last call: an exception, a
-// script that did not load, a violation of the content security policy, or a call of console.error.
-func (b *Browser) CheckErrors() {
+// script that did not load, a violation of the content security policy, or a call of console.error. Errors that begin
+// with an expected text do not count.
+func (b *Browser) CheckErrors(expected ...string) {
 	b.t.Helper()
-	if errors := b.takeErrors(); errors != "" {
-		b.t.Errorf("the page has errors:\n%s", errors)
+	for line := range strings.Lines(b.takeErrors()) {
+		if !slices.ContainsFunc(expected, func(text string) bool { return strings.HasPrefix(line, text) }) {
+			b.t.Errorf("the page has an error: %s", line)
+		}
 	}
 }
 

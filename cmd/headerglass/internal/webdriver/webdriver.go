@@ -82,6 +82,40 @@ func (b *Browser) Back() {
 	b.post("/back", object{})
 }
 
+// Forward presses the browser's Forward button.
+func (b *Browser) Forward() {
+	b.t.Helper()
+	b.post("/forward", object{})
+}
+
+// Reload presses the browser's Reload button.
+func (b *Browser) Reload() {
+	b.t.Helper()
+	b.post("/refresh", object{})
+}
+
+// Resize sets the size of the window, which includes the browser's own bars.
+func (b *Browser) Resize(width, height int) {
+	b.t.Helper()
+	b.post("/window/rect", object{"width": width, "height": height})
+}
+
+// InOtherTab takes steps in a new tab, and closes it. The tab has a window of its own, or WebKit's pointer would hang.
+func (b *Browser) InOtherTab(steps func()) {
+	b.t.Helper()
+
+	var first string
+	var other struct{ Handle string }
+	must(b.t, send(http.MethodGet, b.session+"/window", nil, &first))
+	must(b.t, send(http.MethodPost, b.session+"/window/new", object{"type": "window"}, &other))
+	b.post("/window", object{"handle": other.Handle})
+
+	steps()
+
+	must(b.t, send(http.MethodDelete, b.session+"/window", nil, nil))
+	b.post("/window", object{"handle": first})
+}
+
 // Screenshot returns what the window shows, as PNG.
 func (b *Browser) Screenshot() (png []byte, err error) {
 	err = send(http.MethodGet, b.session+"/screenshot", nil, &png)

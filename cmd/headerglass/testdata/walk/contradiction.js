@@ -10,8 +10,15 @@ async (explorerIsUp, standsStill) => {
 
   if (document.readyState !== "complete") return "the page is loading";
   if (!$(".brand")) return explorerIsUp ? "this is not a page of the explorer" : "";
+  if (!explorerIsUp && "lost" in root.dataset && !walk.leaving && !walk.errors.length) {
+    const notices = $$("#news, #behind, #session").filter((notice) => notice.offsetWidth);
+    const wrong = differ("the number of notices", notices.length, 1) || ($("#list")?.ariaBusy === "true" ? "the list is dimmed" : "");
+    if (wrong || "updating" in root.dataset || "reload" in root.dataset) return wrong; // it waits for the explorer
+  }
   if (walk.leaving || "updating" in root.dataset || walk.requests.size || root.hidden || "reload" in root.dataset) return "the page is about to change";
   if (walk.errors.length) return `a script has failed: ${walk.errors}`;
+
+  if (explorerIsUp === "lost" in root.dataset) return explorerIsUp ? `the page says: ${$("#news").textContent}` : "the outage does not show";
 
   const box = $("#q");
   const feed = $("#live");
@@ -34,6 +41,27 @@ async (explorerIsUp, standsStill) => {
       (row && differ("the time in the head", timeOf($(".origin", article)), timeOf($(".time", row)))) ||
       (article && differ("whether the message is hidden", $("#inspector").ariaBusy, null)) ||
       (listed && $("#rows [data-seq] a") && differ("the rows' filter", parameter($("#rows [data-seq] a").href, "q"), parameter(feed.dataset.page, "q")));
+  }
+
+  // What a load resets, or takes from the browser.
+  function withTheBrowser() {
+    if (!$("#rows")) return "";
+
+    const isChanged = (field) => (field.options ? [...field.options].some((option) => option.defaultSelected && !option.selected) : field.value !== field.defaultValue);
+    const drafts = $$(":is(.top, .bar, #keys) :is(input[type=search], input[type=text], [form]:is(input, select))").filter(isChanged);
+    const names = (fields) => fields.map((field) => field.name).join();
+    const target = document.getElementById(location.hash.slice(1));
+    const isAskedFor = parameter(location, "sidebar") === "1" || Boolean(target?.closest("#keys"));
+    const isCurrent = walk.updates > 0 && !walk.isBehind;
+    const remembered = isCurrent && !walk.returned && JSON.parse(localStorage.getItem(`headerglass-columns ${root.dataset.queue}`));
+    const kept = JSON.parse(localStorage.getItem("headerglass")) ?? {};
+
+    return differ("the abandoned text", walk.updates ? names(drafts.filter((field) => !walk.typed.has(field))) : "", "") ||
+      differ("the text in a closed menu", names(drafts.filter((field) => field.closest("details:not([open])"))), "") ||
+      (innerWidth < 900 && root.dataset.view === "list" && differ("whether the sidebar is shown", $("#keys").offsetWidth > 0, isAskedFor)) ||
+      differ("whether times are read as local ones", root.dataset.zone === "local", !$(".bar .range p.m").textContent.startsWith("In UTC,")) ||
+      (remembered && !parameter(location, "cols") && `the list lacks the remembered columns ${remembered}`) ||
+      (isCurrent && differ("the theme", root.dataset.theme ?? "auto", kept.theme ?? "auto"));
   }
 
   // The automatic columns select no message. The Export menu adds the chosen rows and what it has found out about the bodies.
@@ -72,7 +100,7 @@ async (explorerIsUp, standsStill) => {
     const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
     const same = (what, read) => differ(what, read(document), read(fresh));
     const isCurrent = $("#live", fresh)?.dataset.run === feed?.dataset.run;
-    const followsRestarts = (feed?.dataset.url && $("#rows")) || $("#behind");
+    const followsRestarts = $("#rows") || $("#behind");
     if (!feed || (!isCurrent && !followsRestarts)) return followsRestarts ? differ("the status of the URL", response.status, 200) : "";
     if ($("#inspector .problem")) return "";
 
@@ -91,5 +119,5 @@ async (explorerIsUp, standsStill) => {
         common.map((row) => differ(`the time of row ${row.dataset.seq}`, timeOf(row), timeOf(rowOf(row.dataset.seq, fresh)))).find(Boolean));
   }
 
-  return withItself() || (explorerIsUp && (await withItsURL())) || "";
+  return withItself() || withTheBrowser() || (explorerIsUp && (await withItsURL())) || "";
 }

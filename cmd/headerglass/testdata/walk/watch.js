@@ -1,9 +1,20 @@
 // Runs before each page of a random walk, and notes what the page has begun and not finished.
-window.walk = { leaving: false, updates: 0, requests: new Set(), errors: [] };
+window.walk = { leaving: false, updates: 0, requests: new Set(), errors: [], typed: new Set(), isBehind: false };
 navigation.addEventListener("navigate", (event) => (walk.leaving ||= !event.destination.sameDocument && event.downloadRequest === null));
 document.addEventListener("htmx:before:request", (event) => walk.requests.add(event.detail.ctx));
 document.addEventListener("htmx:finally:request", (event) => walk.requests.delete(event.detail.ctx));
 addEventListener("list", () => walk.updates++);
+
+// A load would keep only what is typed after it has begun, and would apply what the browser remembers.
+addEventListener("listrequest", () => walk.typed.clear());
+addEventListener("input", ({ target }) => walk.typed.add(target));
+addEventListener("storage", () => (walk.isBehind = true));
+addEventListener("list", ({ detail }) => {
+  walk.isBehind = false;
+  walk.returned = detail.returns;
+  walk.choseInList = false;
+});
+addEventListener("marks", () => (walk.choseInList = true));
 addEventListener("error", (event) => walk.errors.push(event.message));
 addEventListener("unhandledrejection", ({ reason }) => {
   if (!/Failed to fetch|aborted/i.test(reason)) walk.errors.push(String(reason?.stack || reason));
