@@ -17,7 +17,7 @@ func TestLength_CountsElements(t *testing.T) {
 		e.Str("b", "x")
 	})}
 
-	expectVerdicts(t, bodyMessage([]byte(body), 0, headers), map[string]Verdict{
+	expectVerdicts(t, bodyMessage(body, 0, headers), map[string]Verdict{
 		`length($body.none) = 0`: Yes, `length($body.empty) = 0`: Yes, `length($body.nested) = 4`: Yes,
 		`length($body.one) = 1`: Yes, `length($body.object) = 2`: Yes, `length($body.text) = 2`: Yes,
 		`length(none) = 0`: Yes, `length(tags) > 1`: Yes, `length(tags) > 2`: No, `length(table) = 1`: Yes,
