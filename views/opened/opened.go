@@ -188,6 +188,10 @@ func Build(m facts.Message, o Options) Opened {
 	if m.HasHeaders {
 		t = fieldtable.View(m.Headers, d)
 	}
+	asSent := t // which is what a client gets
+	if m.HasHeaders && in.Pasted != nil {
+		t = fieldtable.ViewPrefix(m.Headers, d)
+	}
 	in.Converted = buildConverted(m, t, tree)
 	if in.Pasted == nil && (in.Converted == nil || !in.Converted.ofBody(m)) {
 		in.Inside = buildInside(m, o.Links.State.Tab)
@@ -196,7 +200,7 @@ func Build(m facts.Message, o Options) Opened {
 	in.markBody()
 	in.Event = buildEvent(m, t, tree.Removed)
 	if o.Links.State.Tab == address.TabReadings {
-		in.Readings = append(propertyReadings(m, d), fieldtable.Readings(t)...)
+		in.Readings = append(propertyReadings(m, d), fieldtable.Readings(asSent)...)
 	}
 	if !m.HasHeaders {
 		if o.Links.State.Tab == address.TabCode {
