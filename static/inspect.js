@@ -13,7 +13,7 @@ let followed = null; // what was activated inside the inspector, which the answe
 let part; // of the tree, that is shown
 let article; // whose tab changes as it is scrolled
 let wantsBytes = false;
-let wantsSection = false; // a key has activated the tab of a section
+let wantsSection; // whose tab a key has activated
 export let requestedTab;
 
 /** Reads what the server drew; called for every message that is opened. */
@@ -44,8 +44,9 @@ export function inspect() {
 }
 
 function enterSection() {
-  if (wantsSection) import("./message-focus.js").then((module) => module.focusSection());
-  wantsSection = false;
+  if (!wantsSection || wantsSection !== article?.dataset.shows) return;
+  wantsSection = null;
+  import("./message-focus.js").then((module) => module.focusSection());
 }
 
 const restMs = 300;
@@ -412,8 +413,8 @@ export function start() {
   });
   // After a pointer's click the focus stays on the tab, where the arrows step through the list.
   document.addEventListener("click", (event) => {
-    wantsSection = event.isTrusted && !event.detail && Boolean(event.target.closest?.("#inspector [data-section]"));
-    if (wantsSection) setTimeout(() => followed || enterSection()); // else once the server has sent the section
+    wantsSection = event.isTrusted && !event.detail && event.target.closest?.("[data-section]")?.dataset.pane;
+    setTimeout(enterSection); // or once the server has sent the section
   }, true);
   on("click", "#inspector .sheet > :is(a, button)", (_, item) => {
     const menu = item.closest("details");

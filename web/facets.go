@@ -27,8 +27,8 @@ type summary struct {
 	listed *query.Names
 	// body has the outermost fields of bodies. It is nil while their section is closed.
 	body *listing.Facet
-	// found has the nested and body fields for the sidebar's Find.
-	found query.FoundFields
+	// found has the nested and body fields for the sidebar's Find. It is nil if they were not looked for.
+	found *query.FoundFields
 }
 
 // countFacets counts each open name under the rest of the filter. They share the limit, so that each has some values.

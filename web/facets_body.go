@@ -22,12 +22,16 @@ func listsBody(req *params.Request) bool {
 }
 
 // listBody sets body, if that section is open. During a search for a name it sets found, which has fields of bodies too.
-func (sum *summary) listBody(ctx context.Context, req *params.Request, limit time.Duration) (err error) {
+func (sum *summary) listBody(ctx context.Context, req *params.Request, limit time.Duration) error {
 	if req.Find != "" {
-		sum.found, err = req.View.FindFields(ctx, req.Query, req.Find, limit)
+		found, err := req.View.FindFields(ctx, req.Query, req.Find, limit)
+		if err != nil {
+			return err
+		}
+		sum.found = &found
 	}
-	if err != nil || !listsBody(req) {
-		return err
+	if !listsBody(req) {
+		return nil
 	}
 
 	sampled, options, err := req.View.BrowseBody(ctx, req.Query, query.ReadChoices(req.Q), browsingOf(req, address.AmongBodyFields), limit)
@@ -35,4 +39,12 @@ func (sum *summary) listBody(ctx context.Context, req *params.Request, limit tim
 		sum.body = &listing.Facet{Facet: sampled, Options: &options, Kept: req.View.Kept()}
 	}
 	return err
+}
+
+// foundFields counts a search that had no query slot as timed out, so that the page does not deny a name, and asks again.
+func (sum *summary) foundFields(req *params.Request) query.FoundFields {
+	if sum.found == nil {
+		return query.FoundFields{TimedOut: req.Find != ""}
+	}
+	return *sum.found
 }

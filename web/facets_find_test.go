@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 )
@@ -56,6 +58,17 @@ func TestFindListsNestedAndBodyFields(t *testing.T) {
 	for _, nothing := range []string{sidebarLink("find", "no name"), sidebarLink("find", "sku", "q", "$routing_key = new")} {
 		f.get(nothing).want(http.StatusOK).wantText("No name contains")
 	}
+}
+
+func TestALivePageKeepsWhatFindHasFound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &costlyPages{fixture: newFixture(t, func(c *Config, _ *archiveConfig) { c.Now = time.Now })}
+		c.add(message{headers: table("tenant", "acme"), body: []byte(`{"order":{"sku":1}}`)})
+
+		if got := c.status(c.open("find=sku")).Keys; !strings.Contains(got, "$body.order.sku") {
+			t.Errorf("the feed's sidebar lacks the field: %s", got)
+		}
+	})
 }
 
 func TestABodyFacetLinksToTheBodiesThatAreNotJSON(t *testing.T) {

@@ -276,7 +276,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	}
 	st.Sources = buf.String()
 	req.View = v // that of a live feed has no messages
-	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != "" || listsBody(&req)
+	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != "" || req.Find != "" || listsBody(&req)
 	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows
 			page.keys = now

@@ -376,7 +376,7 @@ func (sum *summary) isComplete(part livePart) bool {
 	case totalPart():
 		return sum.Total == nil || sum.Total.Complete
 	case matchesPart():
-		return sum.Histogram.Complete && sum.Names.Complete && !sum.body.InPart() && !sum.found.TimedOut
+		return sum.Histogram.Complete && sum.Names.Complete && !sum.body.InPart() && (sum.found == nil || !sum.found.TimedOut)
 	}
 	return !sum.facets[part.header].InPart()
 }

@@ -18,7 +18,7 @@ func TestBrowserEnterOnATabMovesTheFocusToItsSection(t *testing.T) {
 		return browsertest.SendKeys(fmt.Sprintf(".panetabs [data-pane=%s]", tab), kb.Enter)
 	}
 	isAt := func(path string) browserStep {
-		return until(fmt.Sprintf(`document.activeElement.closest("[data-path]")?.dataset.path === %q`, path))
+		return until(fmt.Sprintf(`document.activeElement?.closest("[data-path]")?.dataset.path === %q`, path))
 	}
 
 	doIn(t, ctx, until(`!!document.querySelector("#tree [tabindex='0']")`),
