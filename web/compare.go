@@ -67,22 +67,22 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		m, err := resolved[i].Message, resolved[i].Err
 		switch part, ok := kept[address.Key{Source: k.Source, Seq: k.Seq}]; {
 		case errors.Is(err, sources.ErrGone):
-			notes = append(notes, "Message "+words(k)+" of an earlier run is no longer stored.")
+			notes = append(notes, "Message "+s.words(k)+" of an earlier run is no longer stored.")
 		case errors.Is(err, sources.ErrAmbiguous):
-			notes = append(notes, "Message "+words(k)+" of an earlier run cannot be told from others that look the same.")
+			notes = append(notes, "Message "+s.words(k)+" of an earlier run cannot be told from others that look the same.")
 		case errors.Is(err, archive.ErrEvicted) && ok:
-			notes = append(notes, "Message "+words(k)+" was evicted. Only the headers and properties that this browser saved "+
+			notes = append(notes, "Message "+s.words(k)+" was evicted. Only the headers and properties that this browser saved "+
 				"are compared.")
 			ms, err = append(ms, part), nil
 		case errors.Is(err, archive.ErrEvicted):
 			gone = append(gone, k)
-			notes = append(notes, "Message "+words(k)+" has been evicted.")
+			notes = append(notes, "Message "+s.words(k)+" has been evicted.")
 		case errors.Is(err, archive.ErrNotYet):
-			notes = append(notes, "There is no message "+words(k)+" yet.")
+			notes = append(notes, "There is no message "+s.words(k)+" yet.")
 		case errors.Is(err, sources.ErrNoSource) && k.Source == "":
-			notes = append(notes, "Message "+words(k)+" needs a source: choose one.")
+			notes = append(notes, "Message "+s.words(k)+" needs a source: choose one.")
 		case errors.Is(err, sources.ErrNoSource):
-			notes = append(notes, "Message "+words(k)+" names an unknown source.")
+			notes = append(notes, "Message "+s.words(k)+" names an unknown source.")
 		case err != nil:
 			return err
 		default:
@@ -166,11 +166,11 @@ func keptByBrowser(given []string) (map[address.Key]facts.Message, error) {
 }
 
 // words name a message in a sentence.
-func words(k address.Key) string {
+func (s *Server) words(k address.Key) string {
 	if k.Source == "" {
 		return kit.Num(k.Seq)
 	}
-	return kit.Num(k.Seq) + " of " + k.Source
+	return kit.Num(k.Seq) + " of " + cmp.Or(s.sources.Labels()[k.Source], k.Source)
 }
 
 func compareKeys(given []string) ([]address.Key, error) {
@@ -218,7 +218,7 @@ func (s *Server) compareNeighbour(
 		http.Redirect(w, r, address.Links{Base: s.base}.Diff(params.Key(v, m), params.Key(v, other)), http.StatusSeeOther)
 		return nil
 	}
-	none := "No " + with + " stored message has the exchange and routing key of message " + words(keys[0]) + "."
+	none := "No " + with + " stored message has the exchange and routing key of message " + s.words(keys[0]) + "."
 	if s.errorFormat(r, failure{Status: http.StatusNotFound}) != formatHTML {
 		return &sentenceError{errNotAlike, none}
 	}

@@ -2,8 +2,8 @@ package web
 
 import (
 	"cmp"
-	"errors"
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"time"

@@ -200,7 +200,7 @@ func (s *Server) links(req *params.Request) address.Links {
 	state := req.State
 	state.Before = cmp.Or(req.SortedPage, state.Before)
 	return address.Links{
-		Base: s.base, Source: req.Source, State: state, Scope: req.Scope,
+		Base: s.base, Source: req.Source, State: state, Scope: req.Scope, Labels: visibleLabels(s.sources.Labels()),
 		HomeRedirects: s.cfg.FirstMessages != "" || s.cfg.FirstFailures != "" || s.cfg.OfDeadLetters,
 	}
 }

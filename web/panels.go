@@ -81,8 +81,13 @@ func (s *Server) summaryOfPage(
 
 // chart is the histogram of a summary as a page draws it.
 func chart(sum summary, req params.Request) listing.Histogram {
+	shown := histogramAsShown(sum.Histogram, sum.facets[req.Facet])
+	if req.Facet == "$source" {
+		shown.Series = labelledSeries(shown.Series, visibleLabels(req.View.Labels()))
+	}
+
 	return listing.Histogram{
-		Histogram: histogramAsShown(sum.Histogram, sum.facets[req.Facet]), Filtered: sum.Filtered, From: req.From, To: req.To,
+		Histogram: shown, Filtered: sum.Filtered, From: req.From, To: req.To,
 		Now: req.View.Time(),
 	}
 }
@@ -125,7 +130,7 @@ func namesPanel(
 		InPart:   !sum.Names.Complete,
 		Partial:  sum.Total != nil,
 		Find:     req.Find,
-		Found:    sum.found,
+		Found:    sum.foundFields(&req),
 		Sourced:  !single,
 		Values:   (sum.Names.Matched > 0 || sum.Total != nil) && len(links.Latest()) < maxOffering,
 		More:     max(0, len(names)-maxKeys),

@@ -16,12 +16,14 @@ import (
 )
 
 func rows(v sources.View, ms []archive.Message, req params.Request, layout *preview.Layout, gaps []source.Gap) []listing.Row {
+	labels := visibleLabels(v.Labels())
 	rs := make([]listing.Row, 0, len(ms))
 	var scratch query.Scratch
 	for _, m := range ms {
 		r := row(v, m, req, &scratch)
 		fillCells(&r, layout, m, req.DialectOf(m), &scratch)
 		r.Undecided = req.Damaged && req.Query.Filter.Match(m, req.DialectOf(m), &scratch) == query.Damaged
+		r.SourceLabel = labels[r.Source]
 		rs = append(rs, r)
 	}
 	if req.Sort.Path == "" && len(gaps) > 0 {
@@ -84,7 +86,7 @@ func clockTime(m archive.Message, req *params.Request, scratch *query.Scratch) *
 	}
 
 	c := req.Query.Clock.Cell(m, req.DialectOf(m), scratch)
-	return new(momentOf(req.Query.Clock, &c, m, req.DialectOf(m)))
+	return new(preview.MomentOf(req.Query.Clock, &c, m, req.DialectOf(m)))
 }
 
 func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fieldtable.Dialect, scratch *query.Scratch) {
@@ -101,30 +103,7 @@ func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fie
 		r.KeepsEnd[i] = column.KeepsEnd(c.Excerpt)
 		r.BodyLead = max(r.BodyLead, column.Lead(c.Excerpt))
 		if column.Operand != nil {
-			r.Moments[i] = momentOf(column.Operand, &c.Cell, m, d)
+			r.Moments[i] = preview.MomentOf(column.Operand, &c.Cell, m, d)
 		}
 	}
-}
-
-// momentOf is the time that a cell says; zero: it is none.
-func momentOf(o *query.Operand, c *query.Cell, m archive.Message, d *fieldtable.Dialect) (t time.Time) {
-	stamp, ok := c.Value.Timestamp()
-	switch {
-	case !c.Set || c.Removed:
-		return t
-	case o.String() == "$received":
-		return m.Received()
-	case o.String() == "$time" || o.String() == "$sent" || o.String() == "$failure.time":
-		t, _ = time.Parse(time.RFC3339Nano, string(c.Text))
-		return t
-	case o.String() == "$timestamp":
-		if p, set := m.Header().Property("timestamp"); set && !m.TimestampCut() {
-			stamp.Value, ok = p.Timestamp()
-			stamp.Unit = d.TimestampUnit()
-		}
-	}
-	if ok {
-		t, _ = stamp.Time()
-	}
-	return t
 }

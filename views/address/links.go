@@ -33,6 +33,8 @@ type Links struct {
 	HomeRedirects bool
 	// Layout names the columns that the page shows; see [State.Layout].
 	Layout string
+	// Labels has what a page calls a source, by its name in URLs, where the two differ.
+	Labels map[string]string
 }
 
 // sourcePath is what the paths of a source's own pages begin with.

@@ -64,7 +64,7 @@ func (f *Facet) Fit(ctx context.Context, h Histogram, links address.Links, size 
 	ctx = templ.InitializeContext(ctx) // once for all of them
 
 	var items [][]byte
-	for _, line := range f.lines(options, h) {
+	for _, line := range f.lines(options, h, links) {
 		var item bytes.Buffer
 		if err := valueItem(line, edit).Render(ctx, &item); err != nil {
 			return f, err
@@ -142,11 +142,15 @@ func (line valueLine) text() templ.Component {
 	return templ.Join(templ.Raw(start), kit.Visible([]byte(e.Before+e.After)), templ.Raw(end))
 }
 
-func (f *Facet) lines(options query.Options, h Histogram) []valueLine {
+func (f *Facet) lines(options query.Options, h Histogram, links address.Links) []valueLine {
+	shown := slices.Clone(options.Values)
 	var texts []string
 	var most uint64
-	for _, option := range options.Values {
-		texts = append(texts, wholeText(option))
+	for i, option := range options.Values {
+		if f.Operand == "$source" {
+			shown[i].Text = links.Label(option.Text)
+		}
+		texts = append(texts, wholeText(shown[i]))
 		most = max(most, option.Count)
 	}
 
@@ -159,8 +163,8 @@ func (f *Facet) lines(options query.Options, h Histogram) []valueLine {
 	lines := make([]valueLine, len(texts))
 	for i, option := range options.Values {
 		lines[i] = valueLine{
-			Option: option, short: short[i], isCut: short[i] != texts[i] || kit.Width(texts[i]) > width,
-			showsType: option.Tag != 0 && len(f.Tags) > 1, series: seriesOf(option, h),
+			Option: shown[i], short: short[i], isCut: short[i] != texts[i] || kit.Width(texts[i]) > width,
+			showsType: option.Tag != 0 && len(f.Tags) > 1, series: seriesOf(shown[i], h),
 		}
 	}
 	return lines

@@ -212,7 +212,7 @@ func facetPanel(name string, f *Facet, h Histogram, k KeyList, to nameLinks) tem
 					return templ_7745c5c3_Err
 				}
 			} else {
-				for _, line := range f.lines(options, h) {
+				for _, line := range f.lines(options, h, to.Links) {
 					templ_7745c5c3_Err = valueItem(line, edit).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err

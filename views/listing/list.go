@@ -84,6 +84,7 @@ const (
 // Row is one message in the list. Nothing of it needs a decoded table.
 type Row struct {
 	Source      string // the name of where it comes from; "": the only one
+	SourceLabel string // what the page calls that source, if not Source
 	Seq         uint64
 	Fingerprint string // as in address.Key
 	Received    time.Time

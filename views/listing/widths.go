@@ -28,7 +28,11 @@ func (p *Page) SetWidths() {
 func (p *Page) ListFrame() listwidth.Frame {
 	frame := listwidth.Frame{Dates: p.Links.State.ClockPath() != "$received", Checkboxes: p.List.Checkboxes}
 	if p.List.Sourced {
-		frame.SourceSteps = listwidth.SourceSteps(p.SourceNames)
+		var labels []string
+		for _, name := range p.SourceNames {
+			labels = append(labels, p.Links.Label(name))
+		}
+		frame.SourceSteps = listwidth.SourceSteps(labels)
 	}
 	return frame
 }

@@ -58,14 +58,17 @@ type Named struct {
 	Name string
 	source.Status
 	Archive archive.Stats
+
+	label string // "" if it is Name
 }
 
 // Statuses are the states of the sources of v, in the order in which they were added.
 func (v View) Statuses() []Named {
 	list := make([]Named, len(v.members))
+	labels := v.Labels()
 	for i, m := range v.members {
 		stats := m.Archive.Stats()
-		list[i] = Named{m.Name, v.statusWith(i, stats), stats}
+		list[i] = Named{m.Name, v.statusWith(i, stats), stats, labels[m.Name]}
 	}
 	return list
 }

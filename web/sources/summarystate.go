@@ -52,12 +52,12 @@ func troubleOf(all []Named) string {
 		if i := slices.IndexFunc(one.Preflight.Findings, func(f source.Finding) bool { return f.Verdict == source.Refuse }); i >= 0 {
 			risk := one.Preflight.Findings[i].Risk
 			if at, ok := first[risk]; ok {
-				likewise[at] = append(likewise[at], one.Name)
+				likewise[at] = append(likewise[at], one.shown())
 				continue
 			}
 			first[risk] = len(sentences)
 		}
-		sentences = append(sentences, one.Name+": "+one.Error)
+		sentences = append(sentences, one.shown()+": "+one.Error)
 	}
 	for at, names := range likewise {
 		sentences[at] += " Refused likewise: " + strings.Join(names, ", ") + "."
@@ -78,7 +78,7 @@ func questionOf(all []Named) (findings []source.Finding) {
 		if len(others) > 0 {
 			continue
 		}
-		name := one.Name
+		name := one.shown()
 		if one.DeliveryLimit > 0 {
 			name += " (limit " + strconv.FormatUint(one.DeliveryLimit, 10) + ")"
 		}
@@ -103,12 +103,12 @@ func summarizeTraffic(sum *source.Status, all []Named) {
 			sum.Consumers += one.Consumers
 		}
 		if one.OnlySamples() {
-			sampled = append(sampled, one.Name)
+			sampled = append(sampled, one.shown())
 		} else if one.Unseen().Bypassed && !one.PartialCopy() {
-			bypassed = append(bypassed, one.Name)
+			bypassed = append(bypassed, one.shown())
 		}
 		if one.PartialCopy() {
-			partial = append(partial, one.Name)
+			partial = append(partial, one.shown())
 			copies.Skipped += one.Copying.Skipped
 			copies.Missed += one.Copying.Missed
 			copies.Overflowed = copies.Overflowed || one.Copying.Overflowed

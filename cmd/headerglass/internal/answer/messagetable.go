@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/export"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 const (
@@ -118,7 +119,7 @@ func (t *messageTable) namedCells(m archive.Message) (cells []query.Cell) {
 
 func (t *messageTable) row(m archive.Message) (row []cell) {
 	if t.printer.Sourced {
-		row = append(row, cell{text: m.Origin().Source})
+		row = append(row, cell{text: printable(sources.Label(m.Origin().Source, m.Origin().Queue))})
 	}
 	row = append(row, number(m.Seq()), moment(t.scratch.EventTime(m, t.answer.DialectOf(m))))
 
