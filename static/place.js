@@ -92,6 +92,12 @@ export function withTab(href) {
   return withParameters(withParameters(ordered, tabParameters, open), ["dialect"], location.search);
 }
 
+/**
+ * Returns the URL of the open message beside another list.
+ * @param {string | URLSearchParams} query of that list
+ */
+export const besideMessage = (query) => withParameters(withTab(`?${query}`), ["all", "f", "seen"], location.search);
+
 /** How far the previous page's message was scrolled, if this page shows it or its neighbour on the same tab. */
 export function scrolledBefore() {
   const { reading, tab } = saved();

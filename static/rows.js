@@ -6,7 +6,7 @@ import { eachList, isUpdating } from "./listevents.js";
 import { perList } from "./liststate.js";
 import { currentSection, markTab, onCurrentTab, scrolledIn, scrollToSection, showsSections, tabAtTop } from "./message-sections.js";
 import { awaitAnswer, isLost, leave, report, troubleOf, unreachable } from "./outage.js";
-import { keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
+import { besideMessage, keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
 import { isAtOtherList, pushURL, showList } from "./update.js";
 
 const rows = $("#rows");
@@ -162,6 +162,7 @@ export function step(by) {
 export function back() {
   const close = $("#close, .alone .turn a") || $("#messages");
   if (root.dataset.view === "list" || !close) return;
+  if (close.form) return close.click(); // leaving a plan is a POST
   if (!rows || hasInvalidFilter() || isUpdating()) {
     showList(close.href);
     if (!rows || hasInvalidFilter() || !isLost()) return; // in an outage, a narrow window must get its list back
@@ -266,7 +267,7 @@ function answered(event) {
   if (ctx !== awaited) return event.preventDefault();
 
   const { response, request } = ctx;
-  if (ctx.hx.refresh) return noteRestart();
+  if (ctx.hx.redirect) return noteRestart();
   if (pane.scrollTop !== placedTop) readingTop = scrolledIn();
 
   // A proxy answers in place of an explorer that is down.
@@ -409,10 +410,7 @@ export function start() {
   on("click", "#inspector a:is(.is, .has)", (event, link) => {
     if (!rows || !beside.matches || !plain(event)) return;
     event.preventDefault();
-    const url = new URL(withTab(link.href));
-    url.pathname = location.pathname;
-    if (new URL(location).searchParams.has("all")) url.searchParams.set("all", 1);
-    showList(url, link);
+    showList(besideMessage(new URL(link.href).searchParams), link);
   });
   on("click", "#close", (event) => {
     if (!plain(event) || !rows) return;
@@ -426,9 +424,7 @@ export function start() {
   on("submit", "#filter", (event, form) => {
     if (!rows || !beside.matches || !$("#inspector article")) return;
     event.preventDefault();
-    const query = urlOfForm(form).searchParams;
-    if (new URL(location).searchParams.has("all")) query.set("all", 1);
-    showList(withTab(`?${query}&ifmatch=1`), form);
+    showList(besideMessage(`${urlOfForm(form).searchParams}&ifmatch=1`), form);
   });
   on("formdata", "#filter, #options", ({ formData }) => {
     if (rows) return; // clicks.js leaves out the empty fields

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/go-chi/chi/v5"
 
@@ -124,6 +125,7 @@ func (s *Server) jobPage(r *http.Request, req *params.Request, j *action.Job) ac
 	p.Title = p.Verb
 	p.Reload = j.Stage == action.Planning || j.Stage == action.Running
 	p.Acting = true
+	p.Heartbeat = p.Heartbeat && (req.Source == "" || slices.Contains(p.SourceNames, req.Source))
 	if j.Error != "" {
 		p.Error = sentence(errors.New(j.Error))
 	}

@@ -93,6 +93,8 @@ func timings() []figure {
 		{"BenchmarkBodySection/field", "now/then", atMost, 1.1, "the values of a body's field, likewise", paints},
 		{"BenchmarkBodySection/field-in-its-object", "now/then", atMost, 2, "with Body and its object open too, over the field alone", paints},
 		{"BenchmarkBodySection/field-in-its-object", "peak-MiB", atMost, 601, "peak RSS after all of these, with --memory 384MiB", paints},
+		{"BenchmarkLink", "now/then", atMost, 1.1, "a link into a history of a million, time over release abe6269's", units("link-ms")},
+		{"BenchmarkLink", "ingest-x", atLeast, 0.9, "draining into that history, rate over that release's", nil},
 		{"BenchmarkTick", "tick/load", atMost, 1.2, "a tick in the sidebar, time over a load of its page", units("tick-ms", "load-ms")},
 		{opening + "json-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of JSON, time over release 694f3ea's", paints},
 		{opening + "text-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of text, time over release 694f3ea's", paints},

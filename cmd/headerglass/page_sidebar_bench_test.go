@@ -114,7 +114,7 @@ func serveBodies(b *testing.B, binary string) (site string, pid int) {
 	})
 }
 
-func serveMillion(b *testing.B, binary string) (site string) {
+func serveMillion(b *testing.B, binary string, flags ...string) (site string) {
 	data := newOrdinaryData(0)
 	site, _ = serveDrained(b, binary, "2GiB", 1_000_000, func(i int) demoserver.Message {
 		data.now = ordinaryStart().Add(time.Duration(i) * time.Millisecond)
@@ -127,18 +127,21 @@ func serveMillion(b *testing.B, binary string) (site string) {
 		headers := wire.Property{Name: "headers", Raw: encode.Table(func(e *encode.Encoder) { encodeFields(e, m.headers) })}
 		header := wire.AppendContentHeaderPayload(nil, uint64(len(m.body)), headers)
 		return demoserver.Message{RoutingKey: m.key, Header: header, Body: []byte(m.body)}
-	})
+	}, flags...)
 	return site
 }
 
 // serveDrained returns once the binary has stored so many messages.
-func serveDrained(b *testing.B, binary, memory string, messages int, next func(int) demoserver.Message) (site string, pid int) {
+func serveDrained(
+	b *testing.B, binary, memory string, messages int, next func(int) demoserver.Message, flags ...string,
+) (site string, pid int) {
 	endpoint, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
 	noError(b, err)
 	b.Cleanup(func() { _ = endpoint.Close() })
 	endpoint.Declare("q")
 
-	site, pid, stop := startProcess(b, binary, "--amqp", endpoint.URL(), "--queue", "q", "--mode", "drain", "--accept", "loss", "--memory", memory)
+	args := []string{"--amqp", endpoint.URL(), "--queue", "q", "--mode", "drain", "--accept", "loss", "--memory", memory}
+	site, pid, stop := startProcess(b, binary, append(args, flags...)...)
 	b.Cleanup(stop)
 
 	for i := range messages {
