@@ -43,6 +43,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 	if p.NoTime, err = req.View.CountNoTime(r.Context(), inQueue, failures.Failed, failuresTime); err != nil {
 		return err
 	}
+	p.Hints = selectionHints(r.Context(), &req, found.Matched)
 	p.Title, p.Section = "Failures", shell.SectionFailures
 	p.Current = s.stillCurrent(current, req.View, p.Broker)
 	p.Reminders = s.reminders(r)

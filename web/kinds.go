@@ -60,6 +60,7 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	if p.NoTime, err = req.View.CountNoTime(r.Context(), req.Query, "", limit); err != nil {
 		return err
 	}
+	p.Hints = selectionHints(r.Context(), &req, found.Matched)
 	p.Rise = req.View.RiseOf(r.Context(), req.Query, limit)
 	p.Oldest, p.Newest = req.View.SpanOn(r.Context(), req.Query, limit)
 	return s.render(w, r, http.StatusOK, kinds.Document(p))

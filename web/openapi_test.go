@@ -167,6 +167,10 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	holds("/api/failures?explanations=0", 200)
 	f = newFixture(t, func(c *Config, _ *archiveConfig) { c.Searching = func() bool { return true } })
 	holds("/api/count", 200)
+	f = fixtureWith(t, []message{{}})
+	f.archive.MarkNoTime(1)
+	holds("/api/messages/1", 200)
+	holds("/api/count?time=event&to=2020-01-01", 200)
 	seen["ahead"] = true // needs an indexed history: TestWholeWordsComeBeforeTheScanEnds holds it to the document
 	for name := range namedMembers(said.Components.Schemas) {
 		if !seen[name] {

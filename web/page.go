@@ -147,6 +147,9 @@ func (s *Server) problem(v sources.View, f failure, zone *time.Location) *kit.Pr
 	case http.StatusBadRequest:
 		p.Title = "Invalid request"
 		p.Action = "Start over"
+		if wrong, ok := errors.AsType[*params.Error](f.Err); ok && wrong.WholeDays != "" {
+			p.Action, p.URL = "Show that range", wrong.WholeDays
+		}
 	case http.StatusServiceUnavailable:
 		p.Title = "Busy"
 	case http.StatusConflict:

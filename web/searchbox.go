@@ -77,6 +77,14 @@ func searchOffers(ctx context.Context, req *params.Request, matched bool) source
 	return append(offers, box.TimeOffers(ctx, req.Q, req.ClockPath(), req.Location(), matched)...)
 }
 
+// selectionHints are those of the list, for a page that sums its messages up.
+func selectionHints(ctx context.Context, req *params.Request, matched uint64) sources.Hints {
+	if req.Q == "" && req.From.IsZero() && req.To.IsZero() {
+		return nil
+	}
+	return hints(ctx, req, sources.Outcome{Matched: matched > 0, Decided: true})
+}
+
 // offersAndHints leaves out an offer that a hint makes too, because the hint says more.
 func offersAndHints(offers, hints sources.Hints) sources.Hints {
 	for _, hint := range hints {

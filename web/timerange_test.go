@@ -8,6 +8,15 @@ import (
 	"testing"
 )
 
+func TestAnEmptyRangeLinksToItsWholeDay(t *testing.T) {
+	f := fixtureWith(t, []message{{}, {}})
+	refusal := f.get("/?from=2026-03-01&to=2026-03-01&q=%24seq+%3E+1", "Accept", "text/html").want(http.StatusBadRequest)
+	link, _ := attr(find(refusal.html(), "class", "button"), "href")
+	if rows := sortedRows(f.get("/" + link).want(http.StatusOK)); rows != "2" {
+		t.Errorf("%s has the rows %q, want 2", link, rows)
+	}
+}
+
 func TestTheTimeFieldsTakeWhatTheServerReads(t *testing.T) {
 	f := fixtureWith(t, []message{{}, {}})
 	field := find(f.get("/").html(), "name", "to")

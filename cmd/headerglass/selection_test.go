@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -158,17 +159,16 @@ func TestNodeAQueuesRecordedNameIsOffered(t *testing.T) {
 	}
 }
 
-func TestNodeTheSearchBoxNamesAFieldInAString(t *testing.T) {
-	a := startActing(t, sharedNode.Node(t))
-	a.put("", "q", 0, 5, func(m *amqp.Publishing) { m.Headers["ctx"] = `{"tenant":"acme"}` })
-	a.untilWaiting(t, "q", 5)
-	site, end := startPicking(t, a.url, "q", "--management", a.management)
-	defer end()
-	awaitRead(t, site, 5)
+func TestEveryPageOfAFilterHasItsHints(t *testing.T) {
+	t.Parallel()
+	site := replayFiles(t, deadLettersOfFourDays(t)).site
+	awaitMatches(t, site, "x-death", 16)
 
-	p := visit(t, site)
-	defer p.leave()
-	p.find("ctx.tenant IS NULL")
-	p.reads(".filter-hints", "ctx is a string")
-	p.picture("field-in-string")
+	for _, path := range []string{"/", "/m/1", "/failures", "/kinds", "/api/count"} {
+		for filter, want := range map[string]string{"ctx.tenant IS NULL": "ctx is a string", "$time <= 2026-03-03": "is midnight"} {
+			if page := pageText(t, site+path+"?typed=1&q="+url.QueryEscape(filter)); !strings.Contains(page, want) {
+				t.Errorf("%s with %s does not say %q", path, filter, want)
+			}
+		}
+	}
 }

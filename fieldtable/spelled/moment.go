@@ -51,18 +51,22 @@ func EmptyRange(from, to time.Time, zone *time.Location) string {
 	}
 
 	from, to = from.In(zone), to.In(zone)
-	dayAfter := from.AddDate(0, 0, 1).Format(time.DateOnly)
-	wholeDays := "from " + to.Format(time.DateOnly) + " to " + dayAfter
-	switch {
-	case from.Equal(to):
-		return "the time range is empty, because it starts and ends at " + shortest(from) + ", and its end is excluded. " +
-			"The whole day is " + wholeDays
-	case from.Format(time.DateOnly) == to.Format(time.DateOnly):
-		wholeDays = "The whole day is " + wholeDays
-	default:
-		wholeDays = "Those whole days are " + wholeDays
+	why := "its start, " + shortest(from) + ", is after its end, " + shortest(to)
+	if from.Equal(to) {
+		why = "it starts and ends at " + shortest(from) + ", and its end is excluded"
 	}
-	return "the time range is empty, because its start, " + shortest(from) + ", is after its end, " + shortest(to) + ". " + wholeDays
+
+	subject := "Those whole days are"
+	if from.Format(time.DateOnly) == to.Format(time.DateOnly) {
+		subject = "The whole day is"
+	}
+	start, end := WholeDays(to, from, zone)
+	return fmt.Sprintf("the time range is empty, because %s. %s from %s to %s", why, subject, start, end)
+}
+
+// WholeDays returns the dates of the range that has the days of first and last, and all between them.
+func WholeDays(first, last time.Time, zone *time.Location) (start, end string) {
+	return first.In(zone).Format(time.DateOnly), last.In(zone).AddDate(0, 0, 1).Format(time.DateOnly)
 }
 
 func shortest(at time.Time) string {

@@ -26,6 +26,8 @@ type Page struct {
 	Truncated, Unrecorded uint64
 	// NoTime counts the failures that have no time.
 	NoTime query.Count
+	// Hints are about the filter and the time range.
+	Hints []query.Note
 	// TimedOut says that some stored messages were not searched.
 	TimedOut bool
 	// Axis is the time that the bars of the groups cover.

@@ -41,6 +41,8 @@ type Page struct {
 	Rise time.Time
 	// NoTime counts the matches that have no time.
 	NoTime query.Count
+	// Hints are about the filter and the time range.
+	Hints []query.Note
 }
 
 // Kind is messages with the same publisher, exchange, type and layout.

@@ -43,12 +43,14 @@ var (
 type Error struct {
 	Name string // of the parameter
 	Msg  string // one plain sentence for the reader
+	// WholeDays is set for an empty time range. It is a relative URL that asks for the days of its ends instead.
+	WholeDays string
 }
 
 func (e *Error) Error() string { return "web: parameter " + e.Name + ": " + e.Msg }
 
 // Invalid returns an *Error.
-func Invalid(name, sentence string) error { return &Error{name, sentence} }
+func Invalid(name, sentence string) error { return &Error{Name: name, Msg: sentence} }
 
 // Parser reads requests. It is safe for concurrent use.
 type Parser struct {
@@ -170,7 +172,10 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 		q.From, q.Ago = p.Now().Add(-q.Ago).Truncate(time.Second), 0
 	}
 	if why := spelled.EmptyRange(q.From, q.To, q.Location()); why != "" {
-		return address.State{}, Invalid("to", strings.ToUpper(why[:1])+why[1:]+".")
+		start, end := spelled.WholeDays(q.To, q.From, q.Location())
+		values.Set("from", start)
+		values.Set("to", end)
+		return address.State{}, &Error{Name: "to", Msg: strings.ToUpper(why[:1]) + why[1:] + ".", WholeDays: "?" + values.Encode()}
 	}
 	if q.Key != "" && q.Q == "" {
 		var ok bool
