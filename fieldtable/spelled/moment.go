@@ -19,7 +19,7 @@ func Moment(text string, zone *time.Location) (_ time.Time, ok bool) {
 
 // Impossible says in a few words why a text that is written as a time is in no calendar, or returns "".
 func Impossible(text string) string {
-	const months, hours, minutes = 12, 24, 60
+	const hours, minutes = 24, 60
 
 	parts := regexp.MustCompile(`^\s*(\d{4})-(\d\d)-(\d\d)(?:[T ](\d\d):(\d\d))?`).FindStringSubmatch(text)
 	if parts == nil {
@@ -33,7 +33,7 @@ func Impossible(text string) string {
 	year, month := number(1), time.Month(number(2))
 	days := time.Date(year, month+1, 0, 0, 0, 0, 0, time.UTC).Day()
 	switch day := number(3); {
-	case month < 1 || month > months:
+	case month < time.January || month > time.December:
 		return "there is no month " + parts[2]
 	case day < 1 || day > days:
 		return fmt.Sprintf("%s %d has %d days", month, year, days)
