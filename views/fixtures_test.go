@@ -422,6 +422,9 @@ func fixtureRow(r *rand.Rand, seq uint64, at time.Time) listing.Row {
 		Damaged:     r.Intn(23) == 0,
 		Duplicates:  r.Intn(17) == 0,
 	}
+	if seq == 12338 { // the opened message
+		row.Fingerprint = "4c3kq7zpd2"
+	}
 	if k < 2 {
 		row.Told = []listing.Told{
 			{Name: "died", Value: "rejected", Plain: true}, {Name: "tenant", Value: "acme", Plain: true},

@@ -106,7 +106,7 @@ func TestRelayShowsBothWays(t *testing.T) {
 	})
 	for _, want := range []string{
 		"Published</h2>", "mandatory", "shop 7", ">app<", "orders", "Delivered as", "nothing was changed",
-		`href="/diff?m=1&amp;m=2"`,
+		`href="/diff?m=1%40`, `&amp;m=2%40`,
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page of the publish does not say %q", want)
