@@ -12,36 +12,46 @@ const pulseMs = 2000;
 const hasFeed = () => Boolean($("#rows") && $("#live[data-url]"));
 
 function beat() {
-  if (!document.hidden && !isProbeRefused() && (isLost() || !hasFeed())) probe();
+  if (!document.hidden && (isLost() || !hasFeed())) probe();
 }
 
 /** A list without a feed is not told of a restart. It is loaded again once the new run has read its messages. */
 async function followRestart() {
-  if (!$("#rows") || hasFeed() || isUpdating()) return;
+  if (!$("#rows") || hasFeed() || isUpdating()) return report("restart", "");
 
-  const here = location.origin + location.pathname + location.search;
-  const answer = await fetchForList(here).catch(() => null);
-  if (!answer || troubleOf(answer.response) || answer.response.status === 401) return report("restart", "");
+  const feed = $("#live").dataset;
+  const firstPage = new URL(feed.page, location.origin);
+  firstPage.search ||= "view=list"; // the bare URL may lead to Failures
+  const answer = await fetchForList(firstPage).catch(() => null);
+  if (!answer || answer.response.status === 401) return report("restart", "");
 
-  const feed = $("#live", new DOMParser().parseFromString(answer.text, "text/html"))?.dataset;
-  if (feed?.run === $("#live").dataset.run) return;
-  if (feed && "loading" in feed) {
-    report("restart", "headerglass has restarted, and is reading the messages again.");
+  const next = $("#live", new DOMParser().parseFromString(answer.text, "text/html"))?.dataset;
+  if (next?.run === feed.run) return report("restart", "");
+
+  const trouble = troubleOf(answer.response);
+  if (trouble || (next && "loading" in next)) {
+    report("restart", trouble || "headerglass has restarted, and is reading the messages again.");
     setTimeout(followRestart, pulseMs);
     return;
   }
+
+  const here = await fetch(location.origin + location.pathname + location.search, { method: "HEAD" }).catch(() => null);
+  if (!here) return report("restart", "");
+
   noteRestart();
-  location.reload();
+  if (here.status === 410) location.replace(firstPage); // the new run does not know this place in the list
+  else location.reload();
 }
 
 /** @param {MouseEvent} event */
 function holdLink(event) {
   const link = /** @type {Element} */ (event.target).closest?.("a[href]:not([href^='#'], [download], [target])");
-  if (!isLost() || !(link instanceof HTMLAnchorElement) || link.origin !== location.origin || !isPlainClick(event)) return;
+  const isDoubtful = isLost() || (Boolean($("#rows")) && !hasFeed()); // the server may have ended since the last probe
+  if (!isDoubtful || !(link instanceof HTMLAnchorElement) || link.origin !== location.origin || !isPlainClick(event)) return;
 
   event.preventDefault();
   const { href } = link;
-  leave(() => location.assign(href));
+  leave(() => location.assign(href), true);
 }
 
 let isResending = false;
@@ -59,7 +69,7 @@ function holdForm(event) {
   });
 }
 
-setInterval(beat, pulseMs);
+setInterval(() => isProbeRefused() || beat(), pulseMs);
 document.addEventListener("visibilitychange", beat);
 addEventListener("outage", beat);
 addEventListener("reachable", followRestart);

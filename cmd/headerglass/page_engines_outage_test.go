@@ -109,6 +109,7 @@ func (j *listJourney) outlastOutages() {
 	j.step("tick and open while connections are cut", func() { j.clickDuringOutage(cutConnection, "cannot be reached") })
 	j.step("tick and open while a proxy answers", func() { j.clickDuringOutage(badGateway, "a proxy answers 502") })
 	j.step("get no answer", j.getNoAnswer)
+	j.step("leave an older page as the server ends", j.leaveOlderPage)
 	j.step("rest on a sorted list during a restart", j.restDuringRestart)
 	j.signInAgain() // last, since the browser reports the redirect to another site
 }
@@ -155,8 +156,25 @@ func (j *listJourney) getNoAnswer() {
 	j.awaitList(j.countWith("region", "eu-west-1"))
 }
 
+func (j *listJourney) leaveOlderPage() {
+	j.load("/?view=list")
+	j.Click(".pager [rel=next]", "")
+	j.Await("the older page is shown", `!$("#live[data-url]")`, true)
+	j.PointAt("#sections a", "Breakdown")
+	j.proxy.fail(cutConnection)
+	j.Click("#sections a", "Breakdown")
+	j.awaitOutage("repeat your click")
+
+	j.endOutage()
+	j.Await("it is live again", `window.isFirstPage && $("#status").innerText.includes("Live")`, true)
+	j.Click("#sections a", "Breakdown")
+	j.Await("the link leads on", `!window.isFirstPage && $("#sections [aria-current]").innerText.trim()`, "Breakdown")
+}
+
 func (j *listJourney) restDuringRestart() {
 	j.load("/?sort=amount")
+	j.Click(".pager [rel=next]", "") // a restart forgets such a page's cursor
+	j.Await("the second page is shown", `!$("html[data-updating]") && /before=|after=/.test(location.search)`, true)
 	run := webdriver.Eval[string](j.Browser, `$("#live").dataset.run`)
 	j.explorer.stop()
 	j.awaitOutage("cannot be reached")

@@ -264,7 +264,7 @@ func TestAnOpenedQueueOutlivesARestart(t *testing.T) {
 	p.awaitTrue("the open message's row is marked", fmt.Sprintf(`document.querySelector("#rows .sel").dataset.seq === "orders:%d"`, seq))
 	p.picture("outage")
 
-	seq-- // the row that was clicked
+	seq = eval[int](t, p.ctx, `Number(document.querySelector("#rows tr:focus-within").dataset.seq.split(":")[1])`) // the row that was clicked
 	x.start()
 	p.reads("h1", "orders is not open")
 	p.click("Open orders…")

@@ -17,11 +17,11 @@ func valueLine(value string) string {
 	return fmt.Sprintf(`document.querySelector('[data-is]:has([aria-label=%q])')`, value)
 }
 
-// hasFilter waits for the page of a filter, with its counts and the sidebar's script.
+// hasFilter waits for the page of a filter, with its counts and the sidebar's script, if it has scripts.
 func (p *newcomer) hasFilter(want string) {
 	p.t.Helper()
 	p.awaitTrue("the box shows "+want, fmt.Sprintf(`document.querySelector("#q")?.defaultValue === %q &&
-		"ready" in (document.querySelector("#keys")?.dataset ?? {}) && !document.querySelector(".facet:empty, .facet .partial")`, want))
+		!!document.querySelector("html:not(.js) #keys, #keys[data-ready]") && !document.querySelector(".facet:empty, .facet .partial")`, want))
 }
 
 // clickInLine clicks a control of a value by pointer, and expects a filter. It returns how high the line was.

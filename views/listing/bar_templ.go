@@ -193,7 +193,7 @@ func FilterBar(p Page) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		if !p.Bar.Live && p.Broker.Loading() {
+		if p.Broker.Loading() {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 14, " data-loading")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
