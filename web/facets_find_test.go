@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 )
 
@@ -60,6 +61,20 @@ func TestFindListsNestedAndBodyFields(t *testing.T) {
 	}
 }
 
+func TestFindListsNoRedactedName(t *testing.T) {
+	secret := message{body: []byte(`{"pin":1}`), headers: encode.Table(func(e *encode.Encoder) {
+		e.Nested("secrets", func(e *encode.Encoder) { e.Str("pin", strings.Repeat("1", 100)) })
+		e.Nested("auth", func(e *encode.Encoder) { e.Str("pinned", "*") })
+	})}
+	f := fixtureWith(t, []message{secret}, func(_ *Config, a *archive.Config) { a.Redact, _ = archive.ParseRedaction("secrets,$body") })
+
+	for typed, want := range map[string][]string{"pin": {`"auth".pinned`}, "*": nil} {
+		if got := f.foundFields(sidebarLink("find", typed)); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", typed, got, want)
+		}
+	}
+}
+
 func TestALivePageKeepsWhatFindHasFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &costlyPages{fixture: newFixture(t, func(c *Config, _ *archiveConfig) { c.Now = time.Now })}
@@ -89,7 +104,8 @@ func TestABodyFacetLinksToTheBodiesThatAreNotJSON(t *testing.T) {
 
 	to, _ := attr(find(f.sidebarOf(link), "class", "not-json"), "href")
 	got := f.get(to).want(http.StatusOK).rows()
-	if slices.Sort(got); !slices.Equal(got, []string{"2", "3", "6"}) {
+	slices.Sort(got)
+	if !slices.Equal(got, []string{"2", "3", "6"}) {
 		t.Errorf("%s has the rows %v, want 2, 3 and 6", to, got)
 	}
 }

@@ -71,7 +71,7 @@ func (f *fieldFinder) add(m archive.Message, d *fieldtable.Dialect) (size int) {
 	shown := m.Unwrapped()
 	encoded, _ := shown.HeaderTable()
 	for headers := fieldtable.View(encoded, d).Scan(); headers.Next(); {
-		f.addInside(&headers, path{name: string(headers.Name())})
+		f.addInside(&shown, &headers, path{name: string(headers.Name())})
 	}
 	if m.BodyRedacted() {
 		return len(encoded)
@@ -91,11 +91,14 @@ func (f *fieldFinder) add(m archive.Message, d *fieldtable.Dialect) (size int) {
 }
 
 // addInside searches the table or array that parent has read last.
-func (f *fieldFinder) addInside(parent *fieldtable.Scanner, at path) {
+func (f *fieldFinder) addInside(m *archive.Message, parent *fieldtable.Scanner, at path) {
 	inner, ok := parent.Into()
 	for ok && len(at.steps) < maxSteps && inner.Next() {
 		next := step{index: each}
 		if inner.Name() != nil {
+			if hasRedactedName(m, inner.Field()) {
+				continue
+			}
 			next = step{string(inner.Name()), byName}
 		}
 
@@ -103,8 +106,14 @@ func (f *fieldFinder) addInside(parent *fieldtable.Scanner, at path) {
 		if next.index == byName && f.in(inner.Name()) {
 			f.addField(here.String(), inner.Value().Tag())
 		}
-		f.addInside(&inner, here)
+		f.addInside(m, &inner, here)
 	}
+}
+
+// hasRedactedName is true inside a redacted table, whose names are asterisks.
+func hasRedactedName(m *archive.Message, field fieldtable.Field) bool {
+	name := m.Header().HeaderTableOffset() + field.Offset + 1
+	return m.Redacted() && m.RemovedWithin(name, name+len(field.Name))
 }
 
 func (f *fieldFinder) addField(operand string, tag byte) {

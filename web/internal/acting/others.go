@@ -101,7 +101,7 @@ func addUnmatched(
 		if possible && (include || harmless || len(read) == 0) {
 			read = append(read, c)
 		} else {
-			unread = append(unread, actionplan.UnreadSource{Name: c.Source, Offered: possible})
+			unread = append(unread, actionplan.UnreadSource{Name: cmp.Or(c.view.Labels()[c.Source], c.Source), Offered: possible})
 		}
 	}
 	return read, unread
