@@ -27,7 +27,9 @@ type staleWorld struct {
 }
 
 // identityOf is all that the messages differ in. Most pairs differ in only one of the three.
-func identityOf(key string, header any, body []byte) string { return fmt.Sprintf("%s %v %s", key, header, body) }
+func identityOf(key string, header any, body []byte) string {
+	return fmt.Sprintf("%s %v %s", key, header, body)
+}
 
 func (w *staleWorld) start() {
 	w.changingWorld, w.end = w.follow(w.url, "--management", w.management)

@@ -130,7 +130,7 @@ func TestReplayOfExports(t *testing.T) {
 
 // withoutDelivery takes the facts off JSON lines that only the delivery had.
 func withoutDelivery(lines []byte) []byte {
-	lines = regexp.MustCompile(`"(delivery_tag":\d+|consumer_tag":"[^"]*|no_time":true,)`).ReplaceAll(lines, nil)
+	lines = regexp.MustCompile(`"(delivery_tag":\d+|consumer_tag":"[^"]*)`).ReplaceAll(lines, nil)
 	return regexp.MustCompile(`("received":"[^"]{26})\d{3}Z`).ReplaceAll(lines, []byte("$1"))
 }
 

@@ -121,7 +121,7 @@ func TestNodeATimeRangeSaysHowManyMessagesHaveNoTime(t *testing.T) {
 	}
 
 	expect(a.url, "tasks", "--management", "off")
-	for _, format := range []string{"jsonl", "zip", "pcapng"} {
+	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
 		file := filepath.Join(a.dir, "tasks."+format)
 		asked(t, "", "export", a.url, "tasks", "--management", "off", "--out", file)
 		expect(file)

@@ -24,7 +24,7 @@ func readRows(ctx context.Context, f *File, s *streams, cfg Config) error {
 		if row.Reconstructed {
 			tag = []byte(wire.ReconstructedTag)
 		}
-		s.record(recorded{source: recordedSource(row.Source)}, &wire.Delivery{
+		s.record(recorded{source: recordedSource(row.Source), noTime: row.Waited}, &wire.Delivery{
 			ConsumerTag: tag,
 			Method:      row.Method,
 			Exchange:    row.Exchange,

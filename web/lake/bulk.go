@@ -29,6 +29,7 @@ type BulkWriter struct {
 	held    int          // bytes in filling
 	busy    []*bulkGroup // the oldest first
 	workers int
+	noTime  noTimeSpans
 }
 
 type bulkRow struct {
@@ -49,11 +50,13 @@ func NewBulkWriter(w io.Writer, about string) (*BulkWriter, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &BulkWriter{file: parquet.NewGenericWriter[markedRow](w, writerOptions(codec, bulkPageBytes, about)...), workers: workers}, nil
+	file := parquet.NewGenericWriter[markedRow](w, writerOptions(codec, bulkPageBytes, about)...)
+	return &BulkWriter{file: file, workers: workers, noTime: noTimeSpans{}}, nil
 }
 
 // Write adds a row for m, read under dialect d; nil means lenient.
 func (w *BulkWriter) Write(m archive.Message, d *fieldtable.Dialect) error {
+	w.noTime.add(m)
 	w.filling = append(w.filling, bulkRow{m.Clone(), cmp.Or(d, fieldtable.Lenient())})
 	if w.held += m.Bytes(); w.held < bulkGroupBytes {
 		return nil
@@ -120,5 +123,6 @@ func (w *BulkWriter) Close() (err error) {
 	if err != nil {
 		return err
 	}
+	w.noTime.save(w.file)
 	return w.file.Close()
 }

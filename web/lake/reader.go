@@ -38,6 +38,8 @@ type Row struct {
 	Reconstructed bool
 	// Source is the name of the place that the message was read from; "" where the file does not say.
 	Source string
+	// Waited says that Received tells nothing about the message, which was in its queue before the reading began.
+	Waited bool
 
 	marked bool // the row has a value in the column redacted
 }
@@ -159,6 +161,7 @@ func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, e
 	if err != nil {
 		return about, err
 	}
+	noTime := f.noTimeSpans()
 	done, left := 0, size*maxInflation
 	if o.Memory > 0 {
 		left = min(left, o.Memory*uploadRounds)
@@ -175,6 +178,7 @@ func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, e
 				return about, errInflation
 			}
 			if err == nil {
+				row.Waited = noTime.contains(row.Source, row.Received)
 				inLibrary = false
 				err = each(row)
 				inLibrary = true

@@ -41,6 +41,8 @@ type Writer struct {
 	file rowWriter // nil until the first row, which may decide the schema
 	open func(marked bool) rowWriter
 	held int // bytes of messages in the row group
+
+	noTime noTimeSpans
 }
 
 // rowWriter is a [parquet.GenericWriter] of either schema.
@@ -67,6 +69,7 @@ func NewWriter(w io.Writer, d *fieldtable.Dialect, about string) (*Writer, error
 	options := writerOptions(codec, pageBytes, about)
 	return &Writer{
 		rowMaker: rowMaker{dialect: d},
+		noTime:   noTimeSpans{},
 		open: func(marked bool) rowWriter {
 			if marked {
 				return parquet.NewGenericWriter[markedRow](w, options...)
@@ -133,6 +136,7 @@ func (w *Writer) Write(m archive.Message) error {
 	if _, err := w.file.WriteRows(w.rowOf(m)); err != nil {
 		return err
 	}
+	w.noTime.add(m)
 	w.held += m.Bytes() + len(w.text)
 	if cap(w.text) > maxShown || len(w.seen) > maxSpare {
 		w.rowMaker = rowMaker{dialect: w.dialect, marked: w.marked}
@@ -154,5 +158,6 @@ func (w *Writer) Flush() error {
 // Close writes what is left, and the footer. Without it the file is none.
 func (w *Writer) Close() error {
 	w.begin(false)
+	w.noTime.save(w.file)
 	return w.file.Close()
 }

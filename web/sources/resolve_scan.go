@@ -82,7 +82,8 @@ func (s *refScan) run(ctx context.Context, v View) error {
 		if m.Seq()%alikeChecks == 0 && ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if s.compare(m, queueStamps); s.unsettled == 0 {
+		s.compare(m, queueStamps)
+		if s.unsettled == 0 {
 			break
 		}
 	}
@@ -112,7 +113,8 @@ func (s *refScan) compare(m archive.Message, queueStamps bool) {
 		if matches.isSettled() || !(isChecksum(matches.fingerprint) || agree(matches.fingerprint, fingerprint)) {
 			continue
 		}
-		if matches.add(m, fingerprint, queueStamps); matches.isSettled() {
+		matches.add(m, fingerprint, queueStamps)
+		if matches.isSettled() {
 			s.unsettled--
 		}
 	}

@@ -130,6 +130,17 @@ const listing = [
     then: named("older"),
   },
   {
+    name: "next sorted", label: /^Next$/, selector: ".pager a",
+    does: "other messages, in the same order",
+    holds: (before, now) => now.order === before.order && now.rows.length && !now.rows.some((key) => before.rows.includes(key)),
+    then: named("first sorted"),
+  },
+  {
+    name: "first sorted", label: /^First$/, selector: ".pager a",
+    does: "the first page, in the same order",
+    holds: (before, now) => now.order === before.order && now.rows.length && !/[?&](before|after)=/.test(now.url),
+  },
+  {
     name: "next steps", label: /^Next steps$/,
     does: "the last row, and the steps after it",
     holds: (before, now) => now.rows.length > 1 && !now.rows.slice(1).some((key) => before.rows.includes(key)),
