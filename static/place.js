@@ -198,6 +198,8 @@ function restoreRows(place) {
  * @param {import("./listevents.js").Update} [update]
  */
 export function restorePlace(update) {
+  if ($("#q-error")) return; // its links lack the invalid filter, so it would pass for the unfiltered list
+
   const { left, places = [] } = saved();
   const same = places.find((place) => place.source === source && place.list === listKey());
   const open = seqOf("#inspector article");
