@@ -299,7 +299,7 @@ func movedAndGuessedMessagesStay(a *actingOn) {
 	a.untilWaiting(a.t, "ship.error", 2)
 
 	for range 2 {
-		a.act(exitFailed, "redrive", "--dead-letters|--all", `moved here from queue "pay.dlq"`, "only names suggest")
+		a.act(exitFailed, "redrive", "--dead-letters|--all", `moved here from queue "pay.dlq"`, "only names suggest", "The exit code is 1")
 	}
 	a.expect("pay", "3 2")
 	a.expect("ship", "0")

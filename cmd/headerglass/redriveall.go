@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 )
@@ -46,6 +47,10 @@ func redriveDeadLetters(ctx context.Context, std stdio, cfg broker.Config, r act
 
 	report, err := action.RunAll(ctx, r, parts)
 	report.Partial = report.Partial || found.incomplete || len(unmatched) > 0
-	report.Failed += int(guessed.Load()) // query counts them, so a script must not take the job for done
+	if n := int(guessed.Load()); n > 0 {
+		report.Failed += n // query counts them, so a script must not take the job for done
+		report.Lines = append(report.Lines, "The exit code is 1, because "+plural.Of(n, "message")+" that may have failed "+
+			plural.Verb(n, "stays", "stay")+". If they are events, leave their queue out, as with -q '$queue != NAME'.")
+	}
 	return report, err
 }

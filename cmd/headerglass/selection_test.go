@@ -52,9 +52,9 @@ func TestARangeThatCannotBeMeantNamesItsCause(t *testing.T) {
 
 	for _, tc := range []struct{ from, to, want string }{
 		{"2026-03-02", "2026-03-02", "its end is excluded. The whole day is from 2026-03-02 to 2026-03-03"},
-		{"2026-03-02T14:00", "2026-03-02T09:00", "2026-03-02 14:00, is after its end, 2026-03-02 09:00. The whole day is from 2026-03-02 to 2026-03-03"},
+		{"2026-03-02T14:00", "2026-03-02T09:00", "2026-03-02 14:00, is after its end, 2026-03-02 09:00; swap them. The whole day is from 2026-03-02 to 2026-03-03"},
 		{"2026-03-31", "2026-03-02", "Those whole days are from 2026-03-02 to 2026-04-01"},
-		{"1h", "2026-03-02", "is after its end, 2026-03-02."},
+		{"1h", "2026-03-02", "is after its end, 2026-03-02; swap them."},
 		{"2027-02-30", "2027-03-02", "February 2027 has 28 days"},
 		{"2026-03-02", "2026-13-02", "there is no month 13"},
 		{"2026-03-02", "2026-03-02T24:00", "a day has no 24:00"},
@@ -111,6 +111,7 @@ func TestNodeATimeRangeSaysHowManyMessagesHaveNoTime(t *testing.T) {
 			{"--count|--to|10m", exitIncomplete, "3\n", "50 messages have no time, so the time range leaves them out"},
 			{"--to|10m|-q|i < 7", exitIncomplete, "", "7 messages have no time"},
 			{"--count|--from|10m", exitOK, "50\n", "50 messages have no time, and are in the time range"},
+			{"--count|--from|2099-01-01", exitOK, "0\n", ""}, // they are older than their reading
 			{"--count|--to|10m|-q|$no_time = false", exitOK, "3\n", ""},
 		} {
 			code, out, errs := runCLI(t, "", append(append([]string{"query"}, source...), strings.Split(tc.flags, "|")...)...)

@@ -3,7 +3,6 @@ package archive
 import (
 	"bytes"
 	"encoding/binary"
-	"hash/crc32"
 	"io"
 	"slices"
 	"time"
@@ -271,13 +270,6 @@ func (m Message) WithRest(rest func(io.Writer) error) (Message, error) {
 
 // BodySize is the size of the body in octets, as delivered.
 func (m Message) BodySize() uint64 { return m.uint64(recBodySize) }
-
-// Print is the CRC-32C of the content header and the body, as far as they are kept. Links that users
-// have saved from earlier releases name their message by it.
-func (m Message) Print() uint32 {
-	table := crc32.MakeTable(crc32.Castagnoli)
-	return crc32.Update(crc32.Checksum(m.Header().Payload(), table), table, m.Body())
-}
 
 // ShapeID is the message's shape in the snapshot it came from; ok is false when it has none because
 // there were too many shapes.

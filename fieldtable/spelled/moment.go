@@ -51,7 +51,7 @@ func EmptyRange(from, to time.Time, zone *time.Location) string {
 	}
 
 	from, to = from.In(zone), to.In(zone)
-	why := "its start, " + shortest(from) + ", is after its end, " + shortest(to)
+	why := "its start, " + shortest(from) + ", is after its end, " + shortest(to) + "; swap them"
 	if from.Equal(to) {
 		why = "it starts and ends at " + shortest(from) + ", and its end is excluded"
 	}

@@ -78,7 +78,7 @@ type csvWriter struct {
 
 func (c *csvWriter) Write(m archive.Message) error {
 	facts := m
-	if c.shown != nil {
+	if c.shown != nil || m.Logged() {
 		facts = m.Unwrapped()
 	}
 	encoded, _ := facts.HeaderTable()

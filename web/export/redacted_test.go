@@ -104,8 +104,8 @@ func checkReplay(t *testing.T, file []byte, want *archive.Archive) *archive.Arch
 	}
 	describe := func(a *archive.Archive) (list []string) {
 		for m := range a.Snapshot().Forward(0) {
-			list = append(list, fmt.Sprintf("%t %v %t %q of %d, %08x",
-				m.Redacted(), m.Removed(), m.BodyRedacted(), m.Body(), m.BodySize(), m.Print()))
+			list = append(list, fmt.Sprintf("%t %v %t %q of %d, %x",
+				m.Redacted(), m.Removed(), m.BodyRedacted(), m.Body(), m.BodySize(), m.Header().Payload()))
 		}
 		return list
 	}

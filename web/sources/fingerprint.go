@@ -28,8 +28,6 @@ const (
 	bodyPartLength = 8
 	// coveredBodyBytes is the longest prefix.
 	coveredBodyBytes = 64 << 10
-	// checksumLength is that of the CRC in the links of earlier releases; see [archive.Message.Print].
-	checksumLength = 8
 
 	fingerprintAlphabet = "abcdefghijklmnopqrstuvwxyz234567"
 )
@@ -121,10 +119,6 @@ func (f *fingerprinter) digest(b []byte, length int) string {
 
 // agree reports whether two fingerprints are equal as far as both go.
 func agree(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }
-
-func isChecksum(text string) bool {
-	return len(text) == checksumLength && strings.Trim(text, "0123456789abcdef") == ""
-}
 
 // IsFingerprint reports whether a text can be [Ref.Fingerprint].
 func IsFingerprint(text string) bool {

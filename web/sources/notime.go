@@ -50,6 +50,7 @@ func (v View) CountNoTime(ctx context.Context, q Query, condition string, limit 
 }
 
 // Untimed counts the matches of a filter that have no time. A range on $time places them by when they were read.
+// They are older than that, so LeftOut does not count those that were read before the range starts.
 type Untimed struct{ Included, LeftOut uint64 }
 
 // Untimed is zero unless q has a range on $time. It counts for at most the time of one page.
@@ -65,7 +66,7 @@ func (v View) Untimed(ctx context.Context, q Query) Untimed {
 
 	// What was counted before an error is still a lower bound.
 	included, _ := v.CountNoTime(ctx, q, q.ranged, v.Budget())
-	leftOut, _ := v.CountNoTime(ctx, q, "NOT ("+q.ranged+")", v.Budget())
+	leftOut, _ := v.CountNoTime(ctx, q, query.Conjoin(q.sinceStart, "NOT ("+q.ranged+")"), v.Budget())
 	return Untimed{included.Matched, leftOut.Matched}
 }
 

@@ -55,6 +55,8 @@ type Query struct {
 	written string // the filter as the user wrote it
 	// unranged is the filter without a range on $time, and ranged that range. Both are empty if there is none.
 	unranged, ranged string
+	// sinceStart is that range without its end.
+	sinceStart string
 	// named are the paths that the user wrote outside the filter, and counted the one whose values are the answer.
 	named   []*query.Operand
 	counted *query.Operand
@@ -186,6 +188,7 @@ func (t QueryText) Compile() (q Query, err error) {
 		}
 		if t.Clock == "$time" {
 			q.unranged, q.ranged = t.Filter, QueryText{From: t.From, To: t.To, Clock: t.Clock}.filterWithRange()
+			q.sinceStart = QueryText{From: t.From, Clock: t.Clock}.filterWithRange()
 		}
 	}
 	return q, nil

@@ -138,8 +138,6 @@ func (v View) stillHasNumber(ref Ref, m archive.Message) bool {
 	return ref.Fingerprint == fingerprint && isCovered(m) && !m.Left()
 }
 
-func checksumOf(m archive.Message) string { return fmt.Sprintf("%08x", m.Print()) }
-
 // isReadingBacklog reports whether a message that is not stored may be about to arrive.
 func (v View) isReadingBacklog() bool {
 	status := v.Status()

@@ -102,7 +102,9 @@ func (s *refScan) compare(m archive.Message, queueStamps bool) {
 	envelope := s.envelope(m)
 	candidates := s.byStart[envelope]
 	if s.hasChecksums {
-		candidates = slices.Concat(candidates, s.byStart[checksumOf(m)])
+		for _, sum := range checksumsOf(m) {
+			candidates = append(slices.Clip(candidates), s.byStart[sum]...)
+		}
 	}
 	if len(candidates) == 0 {
 		return
