@@ -23,7 +23,8 @@ func TestBrowserEnterOnATabMovesTheFocusToItsSection(t *testing.T) {
 
 	doIn(t, ctx, until(`!!document.querySelector("#tree [tabindex='0']")`),
 		enter("body"), isAt("$body.id"), enter("properties"), isAt("$type"), enter("headers"), isAt("tenant"),
-		browsertest.Click(".panetabs [data-pane=readings]"), until(`!!document.querySelector("[data-shows=readings]")`),
+		browsertest.Click(".panetabs [data-pane=readings]"),
+		until(`!!document.querySelector("[data-shows=readings] [data-pane=readings]:focus")`), // before that, its links load a page
 		enter("body"), isAt("$body.id"),
 		browsertest.Click(".panetabs [data-pane=properties]"), until(`document.activeElement.dataset.pane === "properties"`))
 }
