@@ -121,11 +121,12 @@ export const probe = () => (probing ??= askServer().finally(() => (probing = nul
 /**
  * Leaves the page, unless the browser would then show an error page. A refused step is not taken later, because the
  * user may have gone on reading, and it may confirm an action.
+ *
+ * The server is asked each time: it may have ended a moment ago, and a websocket can outlive a proxy's other routes.
  * @param {() => void} go
- * @param {boolean} [isDoubtful] whether to ask the server first
  */
-export async function leave(go, isDoubtful = isLost()) {
-  if (!isDoubtful || (await probe())) return go();
+export async function leave(go) {
+  if ((isRefused && !isLost()) || (await probe())) return go();
 
   hasRefused = true;
   draw();

@@ -35,36 +35,34 @@ async function followRestart() {
     return;
   }
 
-  const here = await fetch(location.origin + location.pathname + location.search, { method: "HEAD" }).catch(() => null);
-  if (!here) return report("restart", "");
-
   noteRestart();
-  if (here.status === 410) location.replace(firstPage); // the new run does not know this place in the list
-  else location.reload();
+  location.reload();
 }
 
 /** @param {MouseEvent} event */
 function holdLink(event) {
   const link = /** @type {Element} */ (event.target).closest?.("a[href]:not([href^='#'], [download], [target])");
-  const isDoubtful = isLost() || (Boolean($("#rows")) && !hasFeed()); // the server may have ended since the last probe
-  if (!isDoubtful || !(link instanceof HTMLAnchorElement) || link.origin !== location.origin || !isPlainClick(event)) return;
+  if (!(link instanceof HTMLAnchorElement) || link.origin !== location.origin || !isPlainClick(event)) return;
 
   event.preventDefault();
   const { href } = link;
-  leave(() => location.assign(href), true);
+  leave(() => location.assign(href));
 }
 
 let isResending = false;
 
 /** @param {SubmitEvent} event */
 function holdForm(event) {
-  if (!isLost() || isResending || event.defaultPrevented) return;
+  if (isResending || event.defaultPrevented) return;
 
   event.preventDefault();
   event.stopImmediatePropagation();
   leave(() => {
+    const form = /** @type {HTMLFormElement} */ (event.target);
+    if (!form.isConnected) document.body.append(Object.assign(form, { hidden: true })); // the feed has replaced it meanwhile
+
     isResending = true;
-    /** @type {HTMLFormElement} */ (event.target).requestSubmit(event.submitter);
+    form.requestSubmit(event.submitter);
     isResending = false;
   });
 }

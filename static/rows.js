@@ -222,7 +222,7 @@ function markShown() {
 function askWithList(trouble) {
   const url = awaited.request.action;
   cancelOpening();
-  if (!rows || hasInvalidFilter()) return leave(() => location.assign(url), true);
+  if (!rows || hasInvalidFilter()) return leave(() => location.assign(url));
 
   markShown();
   report("list", trouble);

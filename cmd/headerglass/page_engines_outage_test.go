@@ -110,6 +110,7 @@ func (j *listJourney) outlastOutages() {
 	j.step("tick and open while a proxy answers", func() { j.clickDuringOutage(badGateway, "a proxy answers 502") })
 	j.step("get no answer", j.getNoAnswer)
 	j.step("leave an older page as the server ends", j.leaveOlderPage)
+	j.step("leave a page before it has noticed the outage", j.leaveUnaware)
 	j.step("rest on a sorted list during a restart", j.restDuringRestart)
 	j.signInAgain() // last, since the browser reports the redirect to another site
 }
@@ -169,6 +170,22 @@ func (j *listJourney) leaveOlderPage() {
 	j.Await("it is live again", `window.isFirstPage && $("#status").innerText.includes("Live")`, true)
 	j.Click("#sections a", "Breakdown")
 	j.Await("the link leads on", `!window.isFirstPage && $("#sections [aria-current]").innerText.trim()`, "Breakdown")
+}
+
+func (j *listJourney) leaveUnaware() {
+	for _, c := range []struct{ path, control string }{
+		{"/?view=list", "#kinds"},
+		{"/kinds", "#messages"},
+		{"/actions", "[value=delete]"},
+	} {
+		j.Open(j.site + c.path)
+		j.Await("the scripts have started", `performance.getEntriesByType("resource").some((r) => r.name.includes("/pulse.")) && (window.isFirstPage = true)`, true)
+		j.PointAt(c.control, "")
+		j.proxy.fail(badGateway)
+		j.Click(c.control, "")
+		j.Await("the page stays", `window.isFirstPage && $("#news").innerText.includes("repeat your click")`, true)
+		j.endOutage()
+	}
 }
 
 func (j *listJourney) restDuringRestart() {

@@ -244,7 +244,7 @@ func TestNodeATickNeverPassesToAnotherMessage(t *testing.T) {
 		user.awaitTrue("nothing is marked", `!document.querySelector("#marks, .marked, [data-choosing]")`)
 
 		// A tab that has not been reloaded still has these links.
-		if got := strings.Count(string(get(t, comparison, http.StatusOK)), "Another message has its number"); got != 2 {
+		if got := strings.Count(string(get(t, comparison, http.StatusGone)), "of an earlier run is no longer stored"); got != 2 {
 			t.Errorf("%s leaves out %d messages, want 2", comparison, got)
 		}
 		if got := get(t, export, http.StatusOK); len(got) > 0 {
