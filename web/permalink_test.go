@@ -218,8 +218,8 @@ func TestALinkOfAnEarlierReleaseOpensItsMessage(t *testing.T) {
 		"/m/3" + checksumLink(t, f.archive, 3): "3",
 		"/m/2" + checksumLink(t, f.archive, 3): "3",
 		"/m/9" + checksumLink(t, f.archive, 3): "3",
-		"/m/3?f=0000abcd":              "status 410",
-		"/m/9?f=0000abcd":              "status 410",
+		"/m/3?f=0000abcd":                      "status 410",
+		"/m/9?f=0000abcd":                      "status 410",
 		"/m/1" + checksumLink(t, f.archive, 4): "status 409", // it does not cover the routing key
 	} {
 		if got := f.reaches(link); got != want {

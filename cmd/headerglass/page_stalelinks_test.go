@@ -267,7 +267,7 @@ func (w *staleWorld) round(number int) {
 
 func TestNodeEachLinkAndFormReachesTheMessageThatWasShown(t *testing.T) {
 	for name, args := range map[string]amqp.Table{"classic": nil, "quorum": {"x-queue-type": "quorum", "x-delivery-limit": -1}} {
-		for seed := range uint64(testtier.Pick(1, 10)) {
+		for seed := range testtier.Pick[uint64](1, 10) {
 			t.Run(fmt.Sprint(name, "/seed=", seed), func(t *testing.T) {
 				t.Parallel()
 				a := startActing(t, sharedNode.Node(t))
@@ -276,7 +276,9 @@ func TestNodeEachLinkAndFormReachesTheMessageThatWasShown(t *testing.T) {
 				a.boundQueue("dlq", "fanout", "failed", "", args)
 
 				for _, i := range w.random.Perm(4 * 3 * 3) {
-					key, header, body := fmt.Sprint("key", i%4), fmt.Sprint("header-", i/4%3), fmt.Append(nil, i/12)
+					key := fmt.Sprint("key", i%4)
+					header := fmt.Sprint("header-", i/4%3)
+					body := fmt.Append(nil, i/12)
 					noError(t, a.ch.Publish("failed", key, false, false, amqp.Publishing{Headers: amqp.Table{"h": header}, Body: body}))
 					w.queued = append(w.queued, identityOf(key, header, body))
 				}
@@ -293,7 +295,8 @@ func TestNodeEachLinkAndFormReachesTheMessageThatWasShown(t *testing.T) {
 					left = append(left, identityOf(d.RoutingKey, d.Headers["h"], d.Body))
 				}
 				slices.Sort(left)
-				if slices.Sort(w.queued); !slices.Equal(left, w.queued) {
+				slices.Sort(w.queued)
+				if !slices.Equal(left, w.queued) {
 					t.Errorf("the queue has %q, want %q", left, w.queued)
 				}
 			})
