@@ -122,6 +122,6 @@ function passColumns(control, attribute) {
 
 document.addEventListener("click", keepColumns, { capture: true });
 on("submit", "form[action]", (_, form) => passColumns(form, "action"));
-on("click", "a[href]:not([href*='/help/'], .reminder *)", (_, link) => passColumns(link, "href"));
+on("click", "a[href]:not([href*='/help/'], .reminder *, .hold *)", (_, link) => passColumns(link, "href"));
 on("pointermove", "table.rows", () => (choice.pointed = true));
 watchArrivals();

@@ -126,7 +126,10 @@ export const probe = () => (probing ??= askServer().finally(() => (probing = nul
  * @param {() => void} go
  */
 export async function leave(go) {
-  if ((isRefused && !isLost()) || (await probe())) return go();
+  root.toggleAttribute("data-leaving", true);
+  const answers = (isRefused && !isLost()) || (await probe());
+  setTimeout(() => root.removeAttribute("data-leaving")); // a form is sent in a task of its own
+  if (answers) return go();
 
   hasRefused = true;
   draw();

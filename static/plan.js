@@ -21,7 +21,7 @@ function draw() {
   planAgain.classList.toggle("go", edited);
 
   // An offer of another plan repeats this plan's options, so it would drop the changes too.
-  for (const control of $$("main button:not(#plan-again, [value=stop], [value=restore], [form=leave]), [name=count]")) control.disabled = edited;
+  for (const control of $$("main button:not(#plan-again, [value=stop], [value=restore]), [name=count]")) control.disabled = edited;
 }
 
 on("input", "#change", draw);

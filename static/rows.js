@@ -162,7 +162,7 @@ export function step(by) {
 export function back() {
   const close = $("#close, .alone .turn a") || $("#messages");
   if (root.dataset.view === "list" || !close) return;
-  if (close.form) return close.click(); // leaving a plan is a POST
+  if (close.dataset.form) return close.click(); // see posting.js
   if (!rows || hasInvalidFilter() || isUpdating()) {
     showList(close.href);
     if (!rows || hasInvalidFilter() || !isLost()) return; // in an outage, a narrow window must get its list back
@@ -380,7 +380,8 @@ export function start() {
     if (!$("#inspector article") || !plain(event)) return;
     const [to, here] = [new URL(link.href), new URL(location)];
     event.preventDefault();
-    for (const name of ["cols", "sort", "layout"]) {
+    const sorts = to.searchParams.get("sort") !== here.searchParams.get("sort"); // which leads to the first page
+    for (const name of ["cols", "sort", "layout", ...(sorts ? ["before", "after"] : [])]) {
       here.searchParams.delete(name);
       for (const value of to.searchParams.getAll(name)) here.searchParams.append(name, value);
     }

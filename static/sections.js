@@ -25,7 +25,8 @@ function rename(chosen, name) {
 if (links.messages && (!source || source === "~all" || open.includes(source))) {
   const path = /** @type {HTMLAnchorElement} */ (document.getElementById("messages")).pathname;
   const back = document.querySelector("a.back");
-  if (back instanceof HTMLAnchorElement && back.pathname === path) back.href = links.messages;
+  const leadsToList = back instanceof HTMLAnchorElement && back.pathname === path && !/[?&]cause=/.test(back.search);
+  if (leadsToList) back.href = links.messages;
 
   const chosen = document.querySelector(".picker summary .chosen");
   if (chosen && source && source !== "~all") rename(chosen, source);

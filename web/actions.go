@@ -110,7 +110,11 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 func (s *Server) jobPage(r *http.Request, req *params.Request, j *action.Job) actions.Job {
 	p := acting.DescribeJob(j)
 	p.Frame = s.frame(req)
-	p.Back = wayBack(r.Context(), req, &p.Frame)
+	back := p.Frame
+	if req.Cause != "" && j.Confirmed {
+		back.Links = back.Links.Unfiltered()
+	}
+	p.Back = wayBack(r.Context(), req, &back)
 	p.Rows = planRows(r.Context(), req, j)
 	p.TrialWait = cmp.Or(s.cfg.Actions.TrialWait, action.DefaultTrialWait)
 

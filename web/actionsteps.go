@@ -1,10 +1,9 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
-	"net/url"
-	"strings"
 
 	"github.com/a-h/templ"
 
@@ -102,14 +101,8 @@ func (s *Server) refusedStep(r *http.Request, req *params.Request, j *action.Job
 	}}
 }
 
-// leavePlan leads to the page in the field "then". A form may hold any text, so only a path of this site counts.
 func (s *Server) leavePlan(w http.ResponseWriter, r *http.Request) error {
-	to := address.Links{Base: s.base}.Home()
-	then, err := url.Parse(r.PostForm.Get("then"))
-	if err == nil && strings.HasPrefix(then.EscapedPath(), to) && !strings.HasPrefix(then.EscapedPath(), "//") {
-		to = then.RequestURI()
-	}
-
+	to := cmp.Or(s.thenURL(r), address.Links{Base: s.base}.Home())
 	http.Redirect(w, r, to, http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
 }

@@ -159,7 +159,7 @@ func wayBack(ctx context.Context, req *params.Request, f *shell.Frame) shell.Way
 	if req.Cause == "" {
 		return f.ToMessages()
 	}
-	return shell.WayBack{Title: cmp.Or(causeTitle(ctx, *req, req.Cause), "Cause"), URL: f.Links.Unfiltered().Cause(req.Cause)}
+	return shell.WayBack{Title: cmp.Or(causeTitle(ctx, *req, req.Cause), "Cause"), URL: f.Links.Cause(req.Cause)}
 }
 
 // causeTitle returns "" if no stored message has the cause.

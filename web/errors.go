@@ -105,6 +105,8 @@ func (s *Server) statusTable() []struct {
 			"The cursor of this list has expired: start again from the first page."},
 		{sources.ErrStillReading, http.StatusNotFound,
 			"This message has not been read yet. The queue is still being read."},
+		{sources.ErrUnread, http.StatusGone,
+			"This link is from an earlier run, and its message is no longer stored. It may be among the waiting messages that have not been read."},
 		{sources.ErrGone, http.StatusGone,
 			"This link is from an earlier run, and its message is no longer stored. It may have left its queue."},
 		{sources.ErrAmbiguous, http.StatusConflict,

@@ -29,6 +29,7 @@ func wordingOf(err error) errorWording {
 		{gate.ErrRole, "Only for operators", "single-sign-on#roles"},
 		{access.ErrAudit, "The audit log cannot be written", "single-sign-on#the-audit-log"},
 		{sources.ErrStillReading, "Looking for the message", ""},
+		{sources.ErrUnread, "Not among the messages that were read", ""},
 		{sources.ErrAmbiguous, "Which message?", ""},
 		{errToken, "This page is out of date", ""},
 		{errPick, "This queue cannot be read", "sources"},

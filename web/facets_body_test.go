@@ -208,7 +208,7 @@ func TestObjectsAndArraysAreCountedInLargeQueues(t *testing.T) {
 	for range 2 {
 		f.wantValues(link, "$body.v = \"[]\" 200", "type($body.v) = array 800", "type($body.v) = table 400", "$body.v = 'x' 400", "$body.v IS NULL 200")
 		f.wantFields(link, "$body.v", "$body.v.a", "$body.v[*].b", "$body.v[*].c")
-		f.wantNotes(link, "200 bodies were cut")
+		f.wantNotes(link, "200 bodies are not JSON")
 	}
 }
 

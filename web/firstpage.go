@@ -18,14 +18,16 @@ import (
 // its messages failed, unless the URL chooses a clock or a time of receipt.
 func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 	req, err := s.parseWithDefaults(r)
-	if !errors.Is(err, params.ErrCursorExpired) {
+	expired := errors.Is(err, params.ErrCursorExpired)
+	resorted := errors.Is(err, params.ErrOtherList) || req.HasUnusedToken() // as by two quick clicks
+	if !expired && !resorted {
 		return req, err
 	}
 
 	first := r.Clone(r.Context())
 	first.URL.RawQuery = withoutCursors(r.URL.Query()).Encode()
 	req, err = s.parseWithDefaults(first)
-	req.Rewound = true
+	req.Rewound = expired
 	return req, err
 }
 

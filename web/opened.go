@@ -37,7 +37,7 @@ import (
 func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.parsePage(r)
 	if s.isFromStaleList(r, &req, err) {
-		w.Header().Set("Hx-Redirect", s.base+s.relative(r.URL.EscapedPath())+"?"+r.URL.RawQuery)
+		w.Header().Set("Hx-Redirect", s.ownURL(r))
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	}

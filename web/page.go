@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/a-h/templ"
@@ -70,6 +71,9 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	}
 	if ambiguous, ok := errors.AsType[*sources.AmbiguousError](f.Err); ok {
 		offerCandidates(problem, ambiguous, frame.Links)
+	}
+	if errors.Is(f.Err, sources.ErrUnread) && r.Method == http.MethodGet {
+		frame.AfterReading = s.ownURL(r)
 	}
 	frame.Reload = errors.Is(f.Err, sources.ErrStillReading)
 	frame.Title = problem.Title
@@ -164,6 +168,20 @@ func (s *Server) problem(v sources.View, f failure, zone *time.Location) *kit.Pr
 		p.Title, p.Status = title, 0
 	}
 	return p
+}
+
+// ownURL is the path and the query of r, as a link has them.
+func (s *Server) ownURL(r *http.Request) string {
+	return s.base + s.relative(r.URL.EscapedPath()) + "?" + r.URL.RawQuery
+}
+
+// thenURL returns the field "then" of a form. That may hold any text, so it is "" unless it is a path of this site.
+func (s *Server) thenURL(r *http.Request) string {
+	then, err := url.Parse(r.PostForm.Get("then"))
+	if err != nil || !strings.HasPrefix(then.EscapedPath(), s.base+"/") || strings.HasPrefix(then.EscapedPath(), "//") {
+		return ""
+	}
+	return then.RequestURI()
 }
 
 // wantsPart reports whether htmx asks for the content of the inspector alone.

@@ -75,6 +75,14 @@ func TestASortedListCanBeReadToItsEnd(t *testing.T) {
 			t.Errorf("%s: First has %s, want %s", name, got, pages[0])
 		}
 
+		for _, sort := range []string{"sort=rank%3Adesc", "view=list"} {
+			first := f.get(strings.Replace(last.pagerLink("First"), "sort=rank%3Aasc", sort, 1)).rows()
+			got := f.get(strings.Replace(last.pagerLink("Previous"), "sort=rank%3Aasc", sort, 1)).want(http.StatusOK).rows()
+			if !slices.Equal(got, first) {
+				t.Errorf("%s: with %s, the cursor leads to %s, want the first page, %s", name, sort, got, first)
+			}
+		}
+
 		final := pages[len(pages)-1]
 		row, _ := attr(find(last.html(), "title", "Message "+final[0]), "href")
 		if got := f.get(row).want(http.StatusOK).rows(); len(got) == 0 || !slices.Equal(got, final[:len(got)]) {

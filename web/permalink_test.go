@@ -279,6 +279,27 @@ func TestPermalinkWaitsForTheBacklog(t *testing.T) {
 	}
 }
 
+func TestALinkLeadsOnWhenItsQueueHasBeenRead(t *testing.T) {
+	messages := []message{{body: []byte("a")}, {body: []byte("b")}}
+	link := explorerRun(t, 1, messages).permalink(2)
+
+	var later *fixture
+	later = explorerRun(t, 2, messages[:1], func(c *Config, _ *archiveConfig) {
+		c.Sources[0].Status = func() source.Status {
+			return source.Status{Mode: source.Peek, State: source.WindowFull, Held: 1, Depth: 2, Ready: 1, Unread: 1, More: 1}
+		}
+		c.Sources[0].LookOn = func() error {
+			later.add(messages[1])
+			return nil
+		}
+	})
+
+	page := later.get(link, "Accept", "text/html").want(http.StatusGone).wantText("have not been read")
+	then, _ := attr(find(page.html(), "name", "then"), "value")
+	later.pick(nil, "token", later.token, "do", "more", "then", then).wantHeader("Location", link)
+	later.get(link).want(http.StatusOK)
+}
+
 func TestAMarkIsNotComparedAsAnotherMessage(t *testing.T) {
 	messages := []message{{headers: table("k", "gone")}, {headers: table("k", "b")}, {headers: table("k", "c")}, {headers: table("k", "other")}}
 	list := explorerRun(t, 1, messages).get("/").html()

@@ -154,6 +154,9 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	links.Source = name
 	back := links.MessageList()
 	switch section := shell.Section(r.PostForm.Get("back")); {
+	case s.thenURL(r) != "":
+		s.awaitFirstMessages(r.Context(), name)
+		back = s.thenURL(r)
 	case action == source.AcceptCount && name != "":
 		s.awaitFirstMessages(r.Context(), name)
 		back = links.OfSource(name)

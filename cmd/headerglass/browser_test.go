@@ -275,7 +275,7 @@ func TestDemoInBrowser(t *testing.T) {
 	}
 	for _, name := range []string{"headers.bin", "content-header.bin", "body.bin"} {
 		do(t, ctx, "open the downloads", browsertest.Click(".downloads summary"))
-		do(t, ctx, "download "+name, browsertest.Click(fmt.Sprintf(`.downloads a[href$=%q]`, name)))
+		do(t, ctx, "download "+name, browsertest.Click(fmt.Sprintf(`.downloads a[href*=%q]`, "/"+name+"?")))
 		select {
 		case file := <-finished:
 			got, err := os.ReadFile(filepath.Join(dir, file.GUID))

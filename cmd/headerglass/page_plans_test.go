@@ -54,9 +54,18 @@ func TestNodeAPlanTakesWhatItsButtonStoodBeside(t *testing.T) {
 
 	user.hitAmong("#close", "Rejected in orders")
 	user.reads("#cause", "Rejected in orders")
+	user.awaitRows(2)
 	if strings.Contains(w.request("/s/dlq/?view=list", nil).text, "holds the messages") {
 		t.Error("the plan still holds the queue after it was left")
 	}
+	w.untilWaiting(t, "dlq", 10)
+
+	user.open("/s/dlq/actions")
+	user.hitAmong("button", "Plan a delete")
+	user.reads("h1", "Delete 10 messages")
+	user.openWithoutScripts(eval[string](t, user.ctx, `location.pathname + location.search`))
+	user.picture("plan-without-scripts")
+	user.hitAmong(".page-head button", "Messages")
 	w.untilWaiting(t, "dlq", 10)
 
 	// A second tab still has the plan, perhaps of an earlier run.

@@ -173,6 +173,8 @@ func (w *staleWorld) deleteForm(page answered) (target string, fields url.Values
 	return "", nil
 }
 
+const saysGone = `(no longer stored|in the queue any more)`
+
 // expectLink checks that a link reaches the message that was shown, or says that it is gone.
 func (w *staleWorld) expectLink(link, shown string) {
 	w.t.Helper()
@@ -182,7 +184,7 @@ func (w *staleWorld) expectLink(link, shown string) {
 		if got.StatusCode != http.StatusOK || w.identityAt(numberIn(got)) != shown {
 			w.t.Errorf("%s: got the status %d and message %q, want %q", link, got.StatusCode, w.identityAt(numberIn(got)), shown)
 		}
-	case got.StatusCode < http.StatusBadRequest || inPage(got.text, `(no longer stored|in the queue any more)`) == "":
+	case got.StatusCode < http.StatusBadRequest || inPage(got.text, saysGone) == "":
 		w.t.Errorf("%s: got the status %d, want to be told that %q is gone", link, got.StatusCode, shown)
 	}
 }
@@ -197,7 +199,7 @@ func (w *staleWorld) expectDelete(target string, fields url.Values, shown ...str
 		got = w.request(w.deleteForm(got))
 	}
 	if len(shown) == 0 {
-		if !strings.Contains(got.text, "in the queue any more") {
+		if inPage(got.text, saysGone) == "" {
 			w.t.Errorf("got the status %d for a plan, want to be told that its messages are gone", got.StatusCode)
 		}
 		return

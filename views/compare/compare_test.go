@@ -3,6 +3,7 @@ package compare
 import (
 	"fmt"
 	"slices"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -122,7 +123,7 @@ func TestDiffOfTypesDuplicatesAndDamage(t *testing.T) {
 	if len(d.Notes) != 1 || !strings.Contains(d.Notes[0], "message 2 are damaged") {
 		t.Errorf("notes %q", d.Notes)
 	}
-	if d.Messages[1].Without != "/diff?m=1&m=3" {
+	if !regexp.MustCompile(`^/diff\?m=1%40[^&]+&m=3%40[^&]+$`).MatchString(d.Messages[1].Without) {
 		t.Errorf("without the second: %s", d.Messages[1].Without)
 	}
 }

@@ -42,6 +42,8 @@ type Frame struct {
 	// Reminders lead back to an action that its trial has stopped.
 	Reminders []WayBack
 	Holds     []Hold
+	// AfterReading is where the buttons that read more of the queue lead, if not to the list.
+	AfterReading string
 }
 
 // Section is an entry of the navigation.

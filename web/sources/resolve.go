@@ -39,6 +39,8 @@ func (v View) RefOf(k Key) Ref {
 var (
 	// ErrGone says that no stored message is the one of a Ref.
 	ErrGone = errors.New("sources: the message is not stored")
+	// ErrUnread is ErrGone while the queue has messages that nobody has asked to read.
+	ErrUnread = fmt.Errorf("%w, but may be among those that are unread", ErrGone)
 	// ErrStillReading says that the message of a Ref may be about to arrive.
 	ErrStillReading = fmt.Errorf("sources: the message may not have been read yet: %w", archive.ErrNotYet)
 	// ErrAmbiguous is what an *AmbiguousError wraps.
@@ -136,6 +138,14 @@ func (v View) stillHasNumber(ref Ref, m archive.Message) bool {
 		return agree(ref.Fingerprint, fingerprint)
 	}
 	return ref.Fingerprint == fingerprint && isCovered(m) && !m.Left()
+}
+
+// whyMissing returns the error for a message that no stored one matches.
+func (v View) whyMissing() error {
+	if status := v.Status(); status.AwaitsConsent() || status.Unseen().Queued > 0 {
+		return ErrUnread
+	}
+	return ErrGone
 }
 
 // isReadingBacklog reports whether a message that is not stored may be about to arrive.

@@ -159,7 +159,7 @@ func (s *refScan) choose(v View, wanted wantedRef) Resolution {
 	case v.isReadingBacklog() && (len(free) == 0 || hidesParts(matches.first)):
 		return Resolution{Err: ErrStillReading}
 	case len(free) == 0:
-		return Resolution{Err: ErrGone}
+		return Resolution{Err: v.whyMissing()}
 	case matches.mixed:
 		return Resolution{Err: v.ambiguity(wanted.Seq, free)}
 	}

@@ -69,6 +69,12 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 
 // DescribeChosen is Describe for the messages that the fields m name.
 func DescribeChosen(ctx context.Context, all sources.View, values []string, c *actions.Choice) error {
+	if ref, ok := params.ParseRef(values[0]); ok && len(values) == 1 { // its errors offer what a link's do
+		if _, err := all.Resolve(ctx, ref); err != nil {
+			return err
+		}
+	}
+
 	chosen, err := resolveChoice(ctx, all, values)
 	if err != nil {
 		return err

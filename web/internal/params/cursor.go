@@ -141,6 +141,12 @@ func isToken(c address.Cursor) bool {
 	return n >= firstToken && n < firstToken+tokens
 }
 
+// ErrOtherList is joined to the error for the cursor of another sorted list.
+var ErrOtherList = errors.New("web: the cursor is of another list")
+
+// HasUnusedToken reports whether a list that is not sorted has the cursor of a sorted one.
+func (r *Request) HasUnusedToken() bool { return isToken(r.Before) || isToken(r.After) }
+
 // Next returns the cursor of the page after found, or "" if there is none.
 func (p *Parser) Next(ctx context.Context, req *Request, found *sources.Page) address.Cursor {
 	switch {
@@ -194,7 +200,7 @@ func (p *Parser) resume(req *Request) (*sources.SortCursor, error) {
 	case !ok:
 		return nil, ErrCursorExpired
 	case c.sort != req.Sort || c.source != req.Source:
-		return nil, Invalid(name, "The parameter "+name+" belongs to a list with another sort or source.")
+		return nil, errors.Join(Invalid(name, "The parameter "+name+" belongs to a list with another sort or source."), ErrOtherList)
 	case c.opening != req.opening():
 		return nil, ErrCursorExpired
 	}

@@ -1,6 +1,8 @@
 // Runs before each page of a random walk, and notes what the page has begun and not finished.
-window.walk = { leaving: false, updates: 0, requests: new Set(), errors: [], typed: new Set(), isBehind: false };
-navigation.addEventListener("navigate", (event) => (walk.leaving ||= !event.destination.sameDocument && event.downloadRequest === null));
+window.walk = { navigates: false, updates: 0, requests: new Set(), errors: [], typed: new Set(), isBehind: false };
+navigation.addEventListener("navigate", (event) => (walk.navigates ||= !event.destination.sameDocument && event.downloadRequest === null));
+// Before a page is left, the server is asked whether it is there.
+Object.defineProperty(walk, "leaving", { get: () => walk.navigates || "leaving" in document.documentElement.dataset });
 document.addEventListener("htmx:before:request", (event) => walk.requests.add(event.detail.ctx));
 document.addEventListener("htmx:finally:request", (event) => walk.requests.delete(event.detail.ctx));
 addEventListener("list", () => walk.updates++);
