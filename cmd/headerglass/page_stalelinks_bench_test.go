@@ -34,6 +34,15 @@ func BenchmarkLink(b *testing.B) {
 		site := serveMillion(b, filepath.Join(dir, name), "--history", filepath.Join(dir, name+"-history"), "--history-size", "8GiB")
 		draining[name] = time.Since(start)
 
+		// Indexing would slow down the other one's turn. The newest messages stay without an index.
+		for unindexed := ""; ; time.Sleep(5 * time.Second) {
+			status, _ := fetch(site + "api/status")
+			before := unindexed
+			if unindexed = inPage(status, `"unindexed":(\d+)`); unindexed == before {
+				break
+			}
+		}
+
 		page, _ := fetch(site + "m/123456")
 		links[name] = strings.TrimSuffix(site, "/") + html.UnescapeString(inPage(page, `data-link="([^"]+)"`))
 	}

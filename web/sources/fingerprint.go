@@ -36,12 +36,15 @@ func bodyPrefixes() [3]uint64 { return [...]uint64{64, 1 << 10, coveredBodyBytes
 
 // fingerprinter keeps its memory for the next message. The zero value is ready.
 type fingerprinter struct {
-	hashed   []byte
-	fields   [][]byte
-	encoding *base32.Encoding
+	hashed []byte
+	fields [][]byte
 }
 
-func (f *fingerprinter) of(m archive.Message) string { return f.envelope(m) + f.body(m) }
+func fingerprintOf(m archive.Message) string {
+	const usualHeaders = 32
+	f := fingerprinter{hashed: make([]byte, 0, 2*len(m.Header().Payload())), fields: make([][]byte, 0, usualHeaders)}
+	return f.envelope(m) + bodyParts(m)
+}
 
 // envelope returns the first part.
 func (f *fingerprinter) envelope(m archive.Message) string {
@@ -61,7 +64,7 @@ func (f *fingerprinter) envelope(m archive.Message) string {
 	if table, ok := m.HeaderTable(); ok {
 		f.addHeaders(table)
 	}
-	return f.digest(f.hashed, envelopeLength)
+	return digest(f.hashed, envelopeLength)
 }
 
 func (f *fingerprinter) addHeaders(table []byte) {
@@ -88,8 +91,8 @@ func (f *fingerprinter) addHeaders(table []byte) {
 // isStamp takes an encoded field, which begins with the length of its name.
 func isStamp(field []byte) bool { return stamps.Named(field[1 : 1+int(field[0])]) }
 
-// body returns the further parts.
-func (f *fingerprinter) body(m archive.Message) (parts string) {
+// bodyParts returns the further parts.
+func bodyParts(m archive.Message) (parts string) {
 	body := m.Body()
 	var covered uint64
 	for _, prefix := range bodyPrefixes() {
@@ -98,7 +101,7 @@ func (f *fingerprinter) body(m archive.Message) (parts string) {
 			break
 		}
 
-		parts += f.digest(body[:prefix], bodyPartLength)
+		parts += digest(body[:prefix], bodyPartLength)
 		covered = prefix
 	}
 	return parts
@@ -109,12 +112,9 @@ func (f *fingerprinter) add(part []byte) {
 	f.hashed = append(f.hashed, part...)
 }
 
-func (f *fingerprinter) digest(b []byte, length int) string {
-	if f.encoding == nil {
-		f.encoding = base32.NewEncoding(fingerprintAlphabet)
-	}
+func digest(b []byte, length int) string {
 	sum := sha256.Sum256(b)
-	return f.encoding.EncodeToString(sum[:envelopeLength])[:length]
+	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:envelopeLength])[:length])
 }
 
 // agree reports whether two fingerprints are equal as far as both go.
@@ -122,8 +122,8 @@ func agree(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPref
 
 // IsFingerprint reports whether a text can be [Ref.Fingerprint].
 func IsFingerprint(text string) bool {
-	bodyParts := len(text) - envelopeLength
-	wellSized := bodyParts >= 0 && bodyParts%bodyPartLength == 0 && bodyParts <= len(bodyPrefixes())*bodyPartLength
+	rest := len(text) - envelopeLength
+	wellSized := rest >= 0 && rest%bodyPartLength == 0 && rest <= len(bodyPrefixes())*bodyPartLength
 	return isChecksum(text) || (wellSized && strings.Trim(text, fingerprintAlphabet) == "")
 }
 

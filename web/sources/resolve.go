@@ -24,7 +24,7 @@ type Ref struct {
 // Ref returns the reference to a stored message.
 func (v View) Ref(m archive.Message) Ref {
 	key := v.Key(m)
-	return Ref{Source: key.Source, Seq: key.Seq, Fingerprint: new(fingerprinter).of(m), Received: m.Received().UnixMilli()}
+	return Ref{Source: key.Source, Seq: key.Seq, Fingerprint: fingerprintOf(m), Received: m.Received().UnixMilli()}
 }
 
 // RefOf is Ref for the message with this key. If that is not stored, the result resolves to no message.
@@ -133,7 +133,7 @@ func (v View) stillHasNumber(ref Ref, m archive.Message) bool {
 		return ref.Fingerprint == checksumOf(m) && m.Received().Before(v.set.created)
 	}
 
-	fingerprint := new(fingerprinter).of(m)
+	fingerprint := fingerprintOf(m)
 	if sameReceipt {
 		return agree(ref.Fingerprint, fingerprint)
 	}

@@ -110,7 +110,7 @@ func (s *refScan) compare(m archive.Message, queueStamps bool) {
 		return
 	}
 
-	fingerprint := envelope + s.body(m)
+	fingerprint := envelope + bodyParts(m)
 	for _, matches := range candidates {
 		if matches.isSettled() || !(isChecksum(matches.fingerprint) || agree(matches.fingerprint, fingerprint)) {
 			continue
