@@ -26,13 +26,14 @@ import (
 const (
 	envelopeLength = 10 // characters
 	bodyPartLength = 8
+	maxBodyParts   = 3
 	// coveredBodyBytes is the longest prefix.
 	coveredBodyBytes = 64 << 10
 
 	fingerprintAlphabet = "abcdefghijklmnopqrstuvwxyz234567"
 )
 
-func bodyPrefixes() [3]uint64 { return [...]uint64{64, 1 << 10, coveredBodyBytes} }
+func bodyPrefixes() [maxBodyParts]uint64 { return [...]uint64{64, 1 << 10, coveredBodyBytes} }
 
 // fingerprinter keeps its memory for the next message. The zero value is ready.
 type fingerprinter struct {
@@ -123,7 +124,7 @@ func agree(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPref
 // IsFingerprint reports whether a text can be [Ref.Fingerprint].
 func IsFingerprint(text string) bool {
 	rest := len(text) - envelopeLength
-	wellSized := rest >= 0 && rest%bodyPartLength == 0 && rest <= len(bodyPrefixes())*bodyPartLength
+	wellSized := rest >= 0 && rest%bodyPartLength == 0 && rest <= maxBodyParts*bodyPartLength
 	return isChecksum(text) || (wellSized && strings.Trim(text, fingerprintAlphabet) == "")
 }
 
