@@ -14,14 +14,9 @@ import (
 )
 
 // A list outlasts an outage, and nothing else outlasts its list.
-func TestNodeChromiumKeepsItsList(t *testing.T) {
-	testtier.Long(t)
-	keepList(t, webdriver.Chromium)
-}
-
-func TestNodeEveryOtherEngineKeepsItsList(t *testing.T) {
+func TestNodeEveryEngineKeepsItsList(t *testing.T) {
 	testtier.Exhaustive(t)
-	for _, engine := range []webdriver.Engine{webdriver.Firefox, webdriver.WebKit} {
+	for _, engine := range []webdriver.Engine{webdriver.Chromium, webdriver.Firefox, webdriver.WebKit} {
 		t.Run(string(engine), func(t *testing.T) { keepList(t, engine) })
 	}
 }
