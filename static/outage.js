@@ -14,6 +14,7 @@ const probeLimitMs = 10000;
 const patienceMs = 8000; // before the notice says that a request has no answer
 const firstLimitMs = 20000;
 const longestLimitMs = 80000; // the server gives up after a minute
+const sendingMs = 1000; // a browser begins to send a form some time after it was asked to
 const firstPauseMs = 500;
 const longestPauseMs = 8000;
 
@@ -128,7 +129,7 @@ export const probe = () => (probing ??= askServer().finally(() => (probing = nul
 export async function leave(go) {
   root.toggleAttribute("data-leaving", true);
   const answers = (isRefused && !isLost()) || (await probe());
-  setTimeout(() => root.removeAttribute("data-leaving")); // a form is sent in a task of its own
+  setTimeout(() => root.removeAttribute("data-leaving"), answers ? sendingMs : 0);
   if (answers) return go();
 
   hasRefused = true;

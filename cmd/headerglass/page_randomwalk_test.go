@@ -323,8 +323,8 @@ func (w *randomWalk) awaitAgreement() {
 	w.t.Helper()
 	w.awaitNoContradiction(fmt.Sprint("walk-", w.seed), w.isUp(), w.standsStill)
 
-	// Only the browser's own buttons can lead to its error page.
-	isOurs := eval[bool](w.t, w.ctx, `!!document.querySelector(".brand")`)
+	// Only the browser's own buttons can lead to its error page. While the explorer is up, that is a contradiction already.
+	isOurs := w.isUp() || eval[bool](w.t, w.ctx, `!!document.querySelector(".brand")`)
 	if w.wasOurs && !isOurs && !slices.Contains([]string{"back", "forward"}, w.taken[len(w.taken)-1]) {
 		w.t.Fatal("the page has been left during an outage")
 	}
