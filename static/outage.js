@@ -66,7 +66,7 @@ export function tellNews(text) {
 }
 
 /**
- * Says why a response is no answer, or returns "". Every page of the server has a content security policy, so a 404 or
+ * Says why a response means an outage, or returns "". Every page of the server has a content security policy, so a 404 or
  * a 500 without one is that of a proxy that has lost the server.
  * @param {Response} response
  */

@@ -80,7 +80,7 @@ type Layout struct {
 	request     Request
 	highlighter *query.Highlighter
 	types       []Column // that the column anyTypePath merges
-	// decodesBody is set if the user has asked for the body. Otherwise a row decodes only one that is no text.
+	// decodesBody is set if the user has asked for the body. Otherwise a row decodes only a body that is not text.
 	decodesBody bool
 	// searchDigest identifies the searches under which the columns were chosen, and filterDigest the previous list's filter.
 	searchDigest, filterDigest string
