@@ -179,7 +179,8 @@ func peekAfterDrain(t *testing.T, node *rabbittest.Node) {
 	p := newVHost(t, node).backlog(t, "q", n, 100<<10)
 	p.drainInto(t, p.dir, n)
 	p.backlog(t, "q", 5, 10)
-	peek := []string{"--amqp", p.url, "--management", p.management, "--queue", "q*", "--history", p.dir}
+	// Once the drain's acks have reached the broker's statistics, the queue counts as in use.
+	peek := []string{"--amqp", p.url, "--management", p.management, "--queue", "q*", "--history", p.dir, "--accept", "shared-queue"}
 
 	site, end := startPicking(t, append(peek, "--history-size", "1GiB")...)
 	eventually.Equal(t, hangTimeout, "the peek stores", func() string { return states(t, site) }, "q consuming 1005")

@@ -86,12 +86,26 @@ func stageEnv(broker string) environment {
 	return environment{"HEADERGLASS_AMQP=" + broker, "HEADERGLASS_JOURNAL=journal"}
 }
 
+// fillDeadLetters gives orders.dlq messages that can be redriven. A documented drain is stopped as soon as it is ready,
+// so it may leave any number of them for the commands after it.
+func (s stage) fillDeadLetters(t *testing.T) {
+	const n = 3
+	death := amqp.Table{"queue": "orders", "reason": "rejected", "count": int64(1), "exchange": "", "routing-keys": []any{"orders"}}
+
+	s.fill(t, "orders.dlq", false, nil, 0)
+	for i := range n {
+		m := amqp.Publishing{Headers: amqp.Table{"i": i, "x-death": []any{death}}}
+		noError(t, s.ch.Publish("", "orders.dlq", false, false, m))
+	}
+	s.untilWaiting(t, "orders.dlq", n)
+}
+
 func newStage(t *testing.T) stage {
 	s := stage{publishing: startPublishing(t)}
 	_, address, _ := strings.Cut(s.url, "@")
 	address, _, _ = strings.Cut(address, "/")
 	s.relayed = "amqp://" + address
-	for _, queue := range []string{"orders.dlq", "payments.dlq", "test.queue"} {
+	for _, queue := range []string{"payments.dlq", "test.queue"} {
 		s.fill(t, queue, false, nil, 3)
 	}
 	for _, stream := range []string{"events", "invoices-0", "invoices-1"} {
@@ -103,6 +117,7 @@ func newStage(t *testing.T) stage {
 		}
 	}
 	s.fill(t, "orders", false, nil, 0)
+	s.fillDeadLetters(t)
 	noError(t, s.ch.QueueBind("orders", "order.#", "orders", false, nil))
 	s.fill(t, "audit.log", false, nil, 0)
 	noError(t, s.ch.QueueBind("audit.log", "#", "audit", false, nil))

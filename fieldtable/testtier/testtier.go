@@ -52,6 +52,8 @@
 //     Type with browsertest.Focus and browsertest.SendKeys.
 //   - Do not try to be faster than a timer or the broker's statistics. Stop the other side at a gate, such as publishGate.
 //     In views, holdTimeouts does that for the timers of a page.
+//   - Acks reach those statistics within seconds, and the queue then counts as in use. A test that reads a work queue
+//     after taking messages from it passes --accept shared-queue.
 //   - A goroutine that uses the broker needs its own channel: ownChannel in cmd/headerglass, or another in web/broker.
 package testtier
 
