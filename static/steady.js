@@ -16,9 +16,10 @@ document.documentElement.addEventListener("pointerleave", () => (mouse = null));
 addEventListener("pointerdown", (event) => (pressed = !event.button));
 for (const type of ["pointerup", "pointercancel"]) addEventListener(type, () => (pressed = false));
 
-/** Names the control under the mouse and its height on the screen, or returns "". */
+/** Names the control under the mouse and its height on the screen, or returns "". A queue's name stands for its row. */
 function underMouse() {
-  const control = mouse && document.elementFromPoint(mouse.x, mouse.y)?.closest(controls);
+  const pointedAt = mouse && document.elementFromPoint(mouse.x, mouse.y);
+  const control = pointedAt?.closest(controls) ?? pointedAt?.closest(".queue-page tbody tr")?.querySelector(controls);
   return control ? `${purpose(control)} ${Math.round(control.getBoundingClientRect().top)}` : "";
 }
 

@@ -44,6 +44,26 @@ func TestQueuePageOfALargeBroker(t *testing.T) {
 	}
 }
 
+func TestQueuesAreSortedBeforeTheListIsCut(t *testing.T) {
+	broker := &largeBroker{}
+	f := picking(t, &fakePicker{})
+	f.cfg.Overview = broker
+
+	for sortby, first := range map[string]string{"": "q4999", "messages": "q0", "name": "q0", "name:desc": "q999", "use:desc": "q4999"} {
+		page := f.get("/queues?sortby="+sortby, "Headerglass-Refresh", "1").want(http.StatusOK)
+		_, rows, _ := strings.Cut(string(page.body), "<tbody>")
+		if row, _, _ := strings.Cut(rows, "</tr>"); !strings.Contains(row, ">"+first+"<") {
+			t.Errorf("sorted by %q, the first row is %s, want %s", sortby, row, first)
+		}
+	}
+	if broker.listings != 1 {
+		t.Errorf("got %d listings, want 1 for all orders", broker.listings)
+	}
+
+	f.get("/queues?name=q4&sortby=name").wantText(`href="/queues?name=q4&amp;sortby=name%3Adesc#other-queues-name"`)
+	f.get("/queues?sortby=colour").want(http.StatusBadRequest)
+}
+
 func TestFailuresTabIsHiddenOnlyIfNothingHasFailed(t *testing.T) {
 	status := source.Status{Name: "orders", Mode: source.Peek, State: source.WindowFull, ObservedAt: noon}
 	f := newFixture(t, func(c *Config, _ *archive.Config) {

@@ -85,6 +85,10 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if len(p.Find) > maxQueueName || len(look) > maxQueueName {
 		return params.Invalid("name", "A queue name is limited to 255 bytes.")
 	}
+	var known bool
+	if p.Order, known = queues.ParseOrder(r.URL.Query().Get("sortby")); !known {
+		return params.Invalid("sortby", "The parameter sortby names no column of the queues.")
+	}
 
 	respond.PauseWithoutMessages(r.Context()) // Pick can wait for the broker too
 	lister, err := s.listerOf(asked.VHost)

@@ -1,5 +1,7 @@
 package source
 
+import "time"
+
 // Queue is what a broker's management API tells about a queue.
 type Queue struct {
 	Name  string
@@ -14,6 +16,10 @@ type Queue struct {
 	// that are requeued.
 	Taken     float64
 	Consumers int
+	// Polled is set if a client has lately asked for messages with basic.get, other than to look at them.
+	Polled bool
+	// FirstSent is the timestamp of the message at its head. It is zero where the broker does not tell one.
+	FirstSent time.Time
 	Policy    string
 	// DeadLetterExchange and DeadLetterKey are where dead letters go; Dead: somewhere. The default
 	// exchange has no name.
@@ -27,6 +33,8 @@ type Queue struct {
 	// Delays is set for a delay queue: one with a message TTL, a dead-letter exchange and no known
 	// consumer.
 	Delays bool
+	// Delay is that TTL.
+	Delay time.Duration
 	// HoldsDeadLetters is set if its name or its wiring says that failures come to rest in it.
 	HoldsDeadLetters bool
 	// These are set where the broker did not report Ready and Unacknowledged, Consumers, the rates,
@@ -36,6 +44,13 @@ type Queue struct {
 
 // Counts reports whether the queue counts deliveries, so that looking uses messages up.
 func (q Queue) Counts() bool { return q.Type == "quorum" || q.Limited }
+
+// LacksWorker reports whether messages wait for an application, and none is there. Dead letters, delayed messages
+// and those of a stream wait for nobody.
+func (q Queue) LacksWorker() bool {
+	atRest := q.HoldsDeadLetters || q.Delays || q.Type == "stream"
+	return q.Ready > 0 && q.Consumers == 0 && !q.ConsumersUnknown && !q.Polled && !atRest
+}
 
 // Queues are those of a virtual host whose names hold a text, at most as many as were asked for.
 type Queues struct {

@@ -435,6 +435,7 @@ var parameters = [...]Parameter{
 		Pages: OnCompare, Values: []string{"older", "newer"},
 	},
 	{Name: "name", Meaning: "text that queue names must contain", Pages: OnQueues},
+	{Name: "sortby", Meaning: "the column that orders the queues, such as name or messages:desc", Pages: OnQueues},
 	{Name: "vhost", Meaning: "the virtual host, where the explorer covers several", Pages: OnQueues},
 	{Name: "look", Meaning: "the queue to open", Pages: OnQueues},
 	{Name: "then", Meaning: "the page of that queue to show once it is open, such as /m/7?q=retries", Pages: OnQueues},

@@ -78,36 +78,32 @@ func (l *lists) addDeadLetterQueues() {
 		}
 	}
 
+	l.deadLetterOrder().sort(l.failed)
 	l.emptyCount = len(l.empty)
 	l.empty = l.empty[:min(l.emptyCount, mostEmpty)]
 }
 
-// addOthers leaves out empty queues first, but never one that is named exactly as the search.
+// addOthers sorts all queues before it leaves out the last. One that is named exactly as the search always stays.
 func (l *lists) addOthers() {
-	roomForHolding := mostOthers
-	roomForEmpty := mostOthers
+	var all []Row
 	for _, q := range l.All.Rest {
-		if q.Depth() > 0 && l.matches(q.VHost, q.Name) {
-			roomForEmpty--
+		if l.matches(q.VHost, q.Name) {
+			all = append(all, Row{source.DeadLetterQueue{Queue: q.Queue, VHost: q.VHost}, l.SourceOf(q.VHost, q.Name)})
 		}
 	}
+	l.otherCount += len(all)
+	l.otherOrder().sort(all)
 
-	for _, q := range l.All.Rest {
-		if !l.matches(q.VHost, q.Name) {
-			continue
-		}
-		l.otherCount++
-
-		room := &roomForEmpty
-		if q.Depth() > 0 {
-			room = &roomForHolding
-		}
-		if *room > 0 || q.Name == l.Find {
-			*room--
-			l.others = append(l.others, Row{source.DeadLetterQueue{Queue: q.Queue, VHost: q.VHost}, l.SourceOf(q.VHost, q.Name)})
+	for i := range all {
+		if i < mostOthers || all[i].Name == l.Find {
+			l.others = append(l.others, all[i])
 		}
 	}
 }
+
+func (l *lists) deadLetterOrder() Order { return l.Order.among(byFeeders, byGrowth) }
+
+func (l *lists) otherOrder() Order { return l.Order.among(bySettings, byUse, byIn, byOut) }
 
 func (l *lists) severalVHosts() bool { return len(l.All.Others) > 1 && l.In == "" }
 

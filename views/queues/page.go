@@ -21,6 +21,8 @@ type Page struct {
 	Taken  time.Time
 	// Empty gives the rows of the first table to the empty dead-letter queues.
 	Empty bool
+	// Order sorts both tables.
+	Order Order
 	// Remedy says how to allow opening queues, if Pick is nil.
 	Remedy string
 	// WhyUnlisted is a sentence on why the management API was not found. ListRemedy says how to name it.

@@ -70,37 +70,65 @@ func (r *Row) settings() string {
 	return strings.Join(parts, " · ")
 }
 
-// activity is empty for a queue in which nothing waits or moves.
-func (r *Row) activity() string {
-	var parts []string
-	if r.Consumers > 0 {
-		parts = append(parts, kit.Plural(r.Consumers, "consumer"))
-	} else if r.Depth() > 0 && !r.HoldsDeadLetters && !r.Delays && r.Type != "stream" && r.Source == "" {
-		parts = append(parts, r.lackOfConsumers())
+// user says who takes its messages, or why nobody needs to. It is empty if nothing waits and nobody is there.
+func (r *Row) user() string {
+	switch {
+	case r.Consumers > 0:
+		return kit.Plural(r.Consumers, "consumer")
+	case r.HoldsDeadLetters, r.Type == "stream":
+		return ""
+	case r.Polled:
+		return "polled"
+	case r.Delays:
+		return "delays by " + hold(r.Delay)
+	case r.Depth() == 0:
+		return ""
+	case r.ConsumersUnknown:
+		return "consumers unknown"
 	}
-	if r.Unacknowledged > 0 {
-		parts = append(parts, kit.Num(r.Unacknowledged)+" unacked")
-	}
-	if rates := r.rates(); rates != "" {
-		parts = append(parts, rates)
-	}
-	return strings.Join(parts, " · ")
+	return "no consumer"
 }
 
-// rates leaves out a rate that would mislead. It is empty if nothing moves.
-func (r *Row) rates() string {
+// stuck reports whether its lack of a consumer is a warning. Without a consumer, unacked messages are those of a worker
+// that has fetched them, unless headerglass has the queue open.
+func (r *Row) stuck() bool {
+	return r.LacksWorker() && (r.Unacknowledged == 0 || r.Source != "")
+}
+
+func (r *Row) use() string {
+	if r.Unacknowledged == 0 {
+		return r.user()
+	}
+	return joined(r.user(), kit.Num(r.Unacknowledged)+" unacked")
+}
+
+// outRate is not known where it would mislead.
+func (r *Row) outRate() (perSecond float64, known bool) {
 	// The broker counts headerglass's reads as deliveries, also for a while after a queue was closed.
-	out := r.Out
-	if r.Source != "" || r.Consumers == 0 {
-		out = r.Taken
+	if r.Source == "" && r.Consumers > 0 {
+		return r.Out, true
 	}
 	// In a stream, headerglass acks too.
-	ownAcks := r.Type == "stream" && (r.Source != "" || r.Consumers == 0)
+	return r.Taken, r.Type != "stream" && !r.RatesUnknown
+}
 
-	switch {
-	case r.In == 0 && (out == 0 || ownAcks):
+func (r *Row) inRate() (perSecond float64, known bool) { return r.In, !r.RatesUnknown }
+
+// perSecond is a cell below a heading that has the unit.
+func perSecond(rate float64, known bool) string {
+	if !known {
 		return ""
-	case ownAcks:
+	}
+	return strings.TrimSuffix(kit.Rate(rate), "/s")
+}
+
+// rates is empty if nothing moves.
+func (r *Row) rates() string {
+	out, known := r.outRate()
+	switch {
+	case r.In == 0 && (out == 0 || !known):
+		return ""
+	case !known:
 		return "in " + kit.Rate(r.In)
 	case r.In == 0 && r.HoldsDeadLetters: // the broker does not count dead letters as published
 		return "out " + kit.Rate(out)
@@ -108,16 +136,12 @@ func (r *Row) rates() string {
 	return "in " + kit.Rate(r.In) + ", out " + kit.Rate(out)
 }
 
-func (r *Row) lackOfConsumers() string {
-	if r.ConsumersUnknown {
-		return "consumers unknown"
-	}
-	return "no consumer"
-}
-
 // notes follow the name of a dead-letter queue.
 func (r *Row) notes() string {
-	parts := []string{r.content(), r.settings(), r.activity(), r.remark()}
+	return joined(r.content(), r.settings(), r.use(), r.rates(), r.remark())
+}
+
+func joined(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
 }
 

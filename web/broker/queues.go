@@ -174,4 +174,6 @@ func (l *Lister) Lacks(ctx context.Context, name string) bool {
 // queueColumns are what is asked for of a queue: all of it would be several times as long.
 const queueColumns = "name,type,state,exclusive,auto_delete,policy,consumers,messages_ready,messages_unacknowledged," +
 	"arguments,effective_policy_definition,message_stats.publish_details.rate,message_stats.deliver_get_details.rate," +
-	"message_stats.ack_details.rate,message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate"
+	"message_stats.ack_details.rate,message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate," +
+	"message_stats.get_details.rate,message_stats.get_empty_details.rate,message_stats.get,message_stats.get_no_ack," +
+	"head_message_timestamp"

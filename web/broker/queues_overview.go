@@ -39,7 +39,8 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 	}
 	// The statistics would show a queue that has just been filled as empty. Asking each queue is quick if they are few.
 	const askedDirectly = 1000
-	l.addTotals(ctx, &listed, len(listed.Items) <= askedDirectly, query, path...)
+	few := len(listed.Items) <= askedDirectly
+	l.addTotals(ctx, &listed, few, query, path...)
 	byVHost := map[string][]management.Queue{}
 	for _, q := range listed.Items {
 		vhost := cmp.Or(q.VHost, l.vhost)
@@ -60,9 +61,35 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 		}
 		slices.SortFunc(host.Queues, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
 		host.Wiring = l.wiring(ctx, name, management.Listing{Queues: byVHost[name], Policies: policies})
+		if few {
+			l.findSlowPollers(ctx, &host, byVHost[name])
+		}
 		hosts = append(hosts, host)
 	}
 	return hosts, nil
+}
+
+// findSlowPollers keeps a worker that polls every few seconds from seeming absent in between: the rates of a list cover
+// only five seconds. It asks only about queues that seem to lack a worker and have answered a get before.
+func (l *Lister) findSlowPollers(ctx context.Context, host *deadletters.VHost, listed []management.Queue) {
+	fetched := map[string]bool{}
+	for _, q := range listed {
+		fetched[q.Name] = q.Stats.Gets+q.Stats.NoAckGets > 0
+	}
+
+	suspects := map[string]*source.Queue{}
+	for i, q := range host.Queues {
+		if fetched[q.Name] && q.LacksWorker() && !host.HoldsDeadLetters(q) {
+			suspects[q.Name] = &host.Queues[i]
+		}
+	}
+
+	for _, stats := range l.api().ListStats(ctx, host.Name, slices.Sorted(maps.Keys(suspects))) {
+		if q := suspects[stats.Name]; q != nil {
+			minute := statisticsOf(stats)
+			q.Polled = minute.EmptyGets > 0 || (minute.RecentAck && minute.GetIntervals > 0)
+		}
+	}
 }
 
 // readable leaves out the virtual hosts that an administrator sees but may not read. Only an administrator can list

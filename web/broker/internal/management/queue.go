@@ -7,7 +7,9 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
@@ -30,13 +32,20 @@ type Queue struct {
 	BodyBytes       *int64 `json:"message_bytes"`
 	Arguments       Object `json:"arguments"`
 	EffectivePolicy Object `json:"effective_policy_definition"`
-	Stats           struct {
+	// HeadTimestamp is a number, or else null or "". Only classic queues have one.
+	HeadTimestamp json.RawMessage `json:"head_message_timestamp"`
+	Stats         struct {
 		Publish queueRate `json:"publish_details"`
 		Deliver queueRate `json:"deliver_get_details"`
 
 		Ack          queueRate `json:"ack_details"`
 		DeliverNoAck queueRate `json:"deliver_no_ack_details"`
 		GetNoAck     queueRate `json:"get_no_ack_details"`
+		Get          queueRate `json:"get_details"`
+		GetEmpty     queueRate `json:"get_empty_details"`
+
+		Gets      int64 `json:"get"`
+		NoAckGets int64 `json:"get_no_ack"`
 	} `json:"message_stats"`
 }
 
@@ -212,6 +221,7 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 		AutoDelete:   q.AutoDelete != nil && *q.AutoDelete,
 		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil, RatesUnknown: q.Consumers == nil,
 		PolicyUnknown: possible == nil,
+		Polled:        q.isPolled(),
 	}
 	if q.Ready != nil {
 		listed.Ready = *q.Ready
@@ -220,6 +230,12 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 		listed.Consumers = *q.Consumers
 	}
 	listed.Delays = q.delays(possible) == routing.Yes && listed.Consumers == 0
+	if listed.Delays {
+		listed.Delay = time.Duration(q.Lowest("message-ttl", possible)) * time.Millisecond
+	}
+	if listed.Depth() > 0 { // the statistics outlast the message
+		listed.FirstSent = q.firstSent()
+	}
 	var named policy.Effective
 	if at := slices.IndexFunc(possible, func(p policy.Effective) bool { return p.Name == listed.Policy }); at >= 0 {
 		named = possible[at]
@@ -229,6 +245,31 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 	listed.DeliveryLimit = max(q.DeliveryLimit(possible, source.Broker{}), preflight.NoLimit)
 	listed.Limited = listed.DeliveryLimit > preflight.NoLimit
 	return listed
+}
+
+// isPolled goes by the last few seconds. A get without an ack is somebody who looks at messages.
+func (q *Queue) isPolled() bool {
+	s := q.Stats
+	return s.GetEmpty.Rate > 0 || s.GetNoAck.Rate > 0 || (s.Get.Rate > 0 && s.Ack.Rate > 0)
+}
+
+// firstSent reads the timestamp in its publisher's unit. It returns the zero time for a number that is no date.
+func (q *Queue) firstSent() time.Time {
+	const firstYear, lastYear = 1971, 2200
+
+	stamp := fieldtable.Timestamp{Unit: fieldtable.Seconds}
+	if json.Unmarshal(q.HeadTimestamp, &stamp.Value) != nil {
+		return time.Time{}
+	}
+
+	_, sent, finer := stamp.Guess()
+	if !finer {
+		sent = time.Unix(stamp.Value, 0).UTC()
+	}
+	if sent.Year() < firstYear || sent.Year() > lastYear {
+		return time.Time{}
+	}
+	return sent
 }
 
 const Unlimited = math.MaxInt64

@@ -3,6 +3,7 @@ package management
 import (
 	"encoding/json"
 	"testing"
+	"time"
 )
 
 func TestQueue_IsPrivate(t *testing.T) {
@@ -20,6 +21,47 @@ func TestQueue_IsPrivate(t *testing.T) {
 		}
 		if private, routedAsCopy := q.IsPrivate(), new(Listing).queue(&q).Copy; private != want || routedAsCopy != want {
 			t.Errorf("%s: got private %t and copy %t, want %t", listed, private, routedAsCopy, want)
+		}
+	}
+}
+
+func decodeQueue(t *testing.T, listed string) *Queue {
+	t.Helper()
+	var q Queue
+	if err := json.Unmarshal([]byte(listed), &q); err != nil {
+		t.Fatal(err)
+	}
+	return &q
+}
+
+func TestFirstMessageIsDatedInItsPublishersUnit(t *testing.T) {
+	sent := time.Unix(1796119200, 0)
+	for stamp, want := range map[string]time.Time{
+		"1796119200": sent, "1796119200000": sent, "1796119200000000": sent, "1796119200000000000": sent,
+		"null": {}, `""`: {}, "0": {}, "7": {}, "-62135596800": {}, "99999999999": {}, "18446744073709551615": {},
+	} {
+		q := decodeQueue(t, `{"messages_ready": 1, "head_message_timestamp": `+stamp+`}`)
+		if got := q.Describe(nil).FirstSent; !got.Equal(want) {
+			t.Errorf("%s: got %v, want %v", stamp, got, want)
+		}
+	}
+
+	emptied := decodeQueue(t, `{"messages_ready": 0, "head_message_timestamp": 1796119200}`)
+	if got := emptied.Describe(nil).FirstSent; !got.IsZero() {
+		t.Errorf("an empty queue has a first message of %v", got)
+	}
+}
+
+func TestLookingAtMessagesIsNoPolling(t *testing.T) {
+	for stats, want := range map[string]bool{
+		`"get_details": {"rate": 2}`:                             false,
+		`"ack_details": {"rate": 2}`:                             false,
+		`"get_details": {"rate": 2}, "ack_details": {"rate": 2}`: true,
+		`"get_no_ack_details": {"rate": 2}`:                      true,
+		`"get_empty_details": {"rate": 2}`:                       true,
+	} {
+		if got := decodeQueue(t, `{"message_stats": {`+stats+`}}`).Describe(nil).Polled; got != want {
+			t.Errorf("%s: got polled %t, want %t", stats, got, want)
 		}
 	}
 }
