@@ -69,6 +69,11 @@ func findCause(ctx context.Context, req params.Request, p *failures.CausePage) (
 	p.Axis = found.Axis
 	causes := found.ByCause()
 	if i := slices.IndexFunc(causes, func(c sources.CauseOverview) bool { return c.ID == req.Cause }); i >= 0 {
+		if found.Explained {
+			all = omittingNoTime(all)
+			all.Filter, _ = withoutLeft(&req, all.Filter)
+			err = req.View.CountShared(ctx, all, &causes[i], failuresTime)
+		}
 		p.Group = groupOf(&causes[i])
 		largest = &causes[i].Queues[0]
 	} else if !req.Left && req.View.Status().Left > 0 {

@@ -84,11 +84,12 @@ func groupOf(c *sources.CauseOverview) failures.Group {
 		Explained: failures.Part{Queues: c.Explained.Queues, Count: c.Explained.Count, During: c.Explained.During},
 		Common:    len(c.Explanations) == 0,
 		Baseline:  c.Baseline,
+		Shared:    c.Shared, TimesOf: c.TimesOf,
 	}
 	for _, q := range c.Queues {
 		g.Queues = append(g.Queues, failures.QueueCount{Name: q.Queue, Filter: sources.FailedIn(q.Queue), Count: q.Count})
 	}
-	for _, e := range slices.Concat(c.Explanations, c.InCommon) {
+	for _, e := range slices.Concat(c.Explanations, c.Oddities) {
 		shown := failures.Explanation{Filter: query.Conjoin(c.Explained.Filter, e.Filter), Count: e.Count, During: e.During, Repeats: e.Repeats}
 		for _, clause := range e.Clauses {
 			shown.Clauses = append(shown.Clauses, failures.Clause(clause))

@@ -29,6 +29,7 @@ type Inspection struct {
 	message archive.Message // as it is stored
 	matcher Scratch
 	fields  fieldWalker
+	values  valueWalker
 }
 
 // Inspect shows every match to a function, on all cores: newVisitor is called for each worker, one after the other.
@@ -116,6 +117,17 @@ func (w *inspector) indexOf(key []byte) int {
 		w.known[string(key)] = index
 	}
 	return index
+}
+
+// TimeOf says what Time is.
+func (i *Inspection) TimeOf() TimesOf {
+	switch f, _ := i.scratch.failure(); {
+	case f != nil && !f.Time.IsZero():
+		return TimesOfFailure
+	case i.Recorded:
+		return TimesOfSending
+	}
+	return 0
 }
 
 // Wrapped reports whether the body is a report of the failure, with the original message somewhere inside.

@@ -140,9 +140,15 @@ func (p *CausePage) Columns() (paths []string) {
 	const most = 3
 	for _, e := range p.Explanations {
 		for _, c := range e.Clauses {
-			if len(paths) < most && !strings.Contains(strings.Join(paths, "\n")+"\n", c.Path+"\n") {
+			if len(paths) < most && !slices.Contains(paths, c.Path) {
 				paths = append(paths, c.Path)
 			}
+		}
+	}
+
+	for _, v := range p.Shared.Leading() {
+		if !slices.Contains(paths, v.Path) {
+			paths = append(paths, v.Path)
 		}
 	}
 	return paths

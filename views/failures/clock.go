@@ -3,6 +3,7 @@ package failures
 import (
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
 )
@@ -91,6 +92,16 @@ const (
 
 // when says the trend of a cause in a few words.
 func (c clock) when(g *Group, explained bool) string {
+	text := c.trend(g, explained)
+	if g.TimesOf == query.TimesOfSending && text != steady {
+		text += " (sent)"
+	}
+	return text
+}
+
+const steady = "steady"
+
+func (c clock) trend(g *Group, explained bool) string {
 	switch since, until := g.hot(); {
 	case !g.HasTimes() && g.Count > 0:
 		return "no time"
@@ -105,5 +116,5 @@ func (c clock) when(g *Group, explained bool) string {
 	case g.Last.Sub(g.First) < shortestSteady || g.Count < fewestSteady:
 		return c.cellBetween(g.First, g.Last)
 	}
-	return "steady"
+	return steady
 }

@@ -347,12 +347,12 @@ func table(p *Page) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			}
-			if len(g.Explanations) > 0 {
+			if because := brief(g); len(because) > 0 {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 24, "<p class=\"because\">")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = brief(g).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = because.Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -375,7 +375,7 @@ func table(p *Page) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			}
-			if len(g.Explanations) == 0 && !g.Since.IsZero() {
+			if len(brief(g)) == 0 && !g.Since.IsZero() {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 28, "<p class=\"m\">No field sets these apart.</p>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

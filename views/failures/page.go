@@ -56,12 +56,15 @@ type Group struct {
 	// Queues has where they failed, the most frequent first.
 	Queues []QueueCount
 	Trend
-	// Explanations are about the messages of Explained. With Common they are only what those have in common.
+	// Explanations are about the messages of Explained. With Common they are only oddities that all of those have.
 	Explanations []Explanation
 	Explained    Part
 	Common       bool
 	// Baseline is how many messages that had not failed they were compared with.
 	Baseline int
+	// Shared is the most frequent value of each header and property.
+	Shared  query.Shared
+	TimesOf query.TimesOf
 }
 
 // QueueCount is the messages of a cause that failed in one queue.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/kit"
 )
 
@@ -53,6 +54,10 @@ func clauses(e *Explanation) (s sentence) {
 // brief is the explanations of a cause in one line.
 func brief(g *Group) (s sentence) {
 	const most = 3
+	if v, ok := g.Telling(); ok && (len(g.Explanations) == 0 || g.Common) {
+		s.sayShared(g, &v)
+		s.say(" ")
+	}
 	for i := range min(len(g.Explanations), most) {
 		switch e := &g.Explanations[i]; {
 		case i == 0 && g.Common:
@@ -76,28 +81,49 @@ func lead(p *CausePage, c clock) (s sentence) {
 		s.mark("b", when)
 		s.say(after)
 	}
+	first, last := "The first of these failed at ", "This failed at "
+	switch p.TimesOf {
+	case query.TimesOfSending:
+		first, last = "The first of these was sent at ", "These were sent at "
+	case query.TimesOfSending | query.TimesOfFailure:
+		first, last = "The first of these failed or was sent at ", "These failed or were sent at "
+	}
+	if p.Count == 1 && p.TimesOf == query.TimesOfSending {
+		last = "This was sent at "
+	}
+
 	switch since, until := p.hot(); {
 	case !p.HasTimes():
 		s.say("These messages do not record when they failed.")
 	case since.IsZero() && p.NoTime.Count > 0:
 		say("Only "+kit.Num(p.Count-p.NoTime.Count)+" of these can be dated: ", c.between(p.First, p.Last), ".")
+	case p.TimesOf == query.TimesOfSending && p.New && until.IsZero():
+		say("This is new: the first was sent at ", c.at(since), ".")
+	case p.TimesOf == query.TimesOfSending && !since.IsZero() && until.IsZero():
+		say("This fails "+howOften(p.Factor)+" for messages sent at ", c.at(since), " or later.")
+	case p.TimesOf == query.TimesOfSending && p.New:
+		say("This has stopped. Its messages were sent at ", c.between(since, until), ".")
+	case p.TimesOf == query.TimesOfSending && !since.IsZero():
+		say("This failed "+howOften(p.Factor)+" for messages sent at ", c.between(since, until), ".")
 	case p.New && until.IsZero():
 		say("This is new since ", c.at(since), ".")
 	case p.New:
 		say("This failed for a while, and has stopped: ", c.between(since, until), ".")
 	case since.IsZero() && c.at(p.First) == c.at(p.Last):
-		say("This failed at ", c.at(p.Last), ".")
+		say(last, c.at(p.Last), ".")
 	case since.IsZero():
-		say("The first of these failed at "+c.at(p.First)+", and the last at ", c.at(p.Last), ".")
+		say(first+c.at(p.First)+", and the last at ", c.at(p.Last), ".")
 	case until.IsZero():
 		say("Since ", c.at(since), " this fails "+howOften(p.Factor)+".")
 	default:
 		say("This failed "+howOften(p.Factor)+" for a while: ", c.between(since, until), ".")
 	}
 
-	switch {
+	switch v, telling := p.Telling(); {
 	case len(p.Explanations) > 0 && !p.Common:
 		s.sayShare(p)
+	case telling && p.Baseline == 0:
+		s.sayShared(&p.Group, &v)
 	case p.Baseline > 0:
 		s.say(" No field was found that sets them apart from ", kit.Plural(p.Baseline, "other message"), " to the same queue.")
 	case !p.Since.IsZero():

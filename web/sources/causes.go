@@ -14,7 +14,7 @@ type CauseOverview struct {
 	FailureGroup
 	// Queues has its groups, the largest first.
 	Queues []FailureGroup
-	// Explained is the messages that Explanations or InCommon are about.
+	// Explained is the messages that Explanations or Oddities are about.
 	Explained ExplainedPart
 }
 
@@ -43,6 +43,7 @@ func (f *Failures) ByCause() (causes []CauseOverview) {
 			c.Example = g.Example
 		}
 		c.Add(g.Timeline)
+		c.TimesOf |= g.TimesOf
 		c.Text = c.SharedText(c.Text, g.Text)
 		c.Queues = append(c.Queues, g)
 		for _, name := range g.Publishers {
@@ -58,6 +59,7 @@ func (f *Failures) ByCause() (causes []CauseOverview) {
 		}
 		causes[i].mergeTimes()
 		causes[i].mergeExplanations()
+		causes[i].mergeShared()
 	}
 	slices.SortStableFunc(causes, func(a, b CauseOverview) int {
 		return cmp.Or(cmp.Compare(b.urgency(newest), a.urgency(newest)), cmp.Compare(b.Count, a.Count))
@@ -124,7 +126,7 @@ func (c *CauseOverview) mergeTimes() {
 func (c *CauseOverview) mergeExplanations() {
 	list := func(g *FailureGroup) *[]Explanation { return &g.Explanations }
 	if !slices.ContainsFunc(c.Queues, func(g FailureGroup) bool { return len(g.Explanations) > 0 }) {
-		list = func(g *FailureGroup) *[]Explanation { return &g.InCommon }
+		list = func(g *FailureGroup) *[]Explanation { return &g.Oddities }
 	}
 	merged, part := list(&c.FailureGroup), &c.Explained
 	var conditions []string
@@ -148,9 +150,19 @@ func (c *CauseOverview) mergeExplanations() {
 	if len(part.Queues) == len(c.Queues) {
 		part.Queues = nil
 	} else if len(c.Explanations) == 0 { // what only some queues share is not in common
-		c.InCommon, *part = nil, ExplainedPart{}
+		c.Oddities, *part = nil, ExplainedPart{}
 	} else {
 		part.Filter = strings.Join(conditions, " OR ")
+	}
+}
+
+// mergeShared leaves Shared empty unless all groups were counted, since a part must not stand for the cause.
+func (c *CauseOverview) mergeShared() {
+	switch first := &c.Queues[0]; {
+	case len(c.Queues) == 1:
+		c.Shared = first.Shared
+	case first.SharedByCause != nil && c.Queues[len(c.Queues)-1].explained:
+		c.Shared = *first.SharedByCause
 	}
 }
 

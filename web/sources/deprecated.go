@@ -154,7 +154,7 @@ func (v View) Traits(ctx context.Context, q Query, found *Failures, limit time.D
 		return nil
 	}
 	for _, g := range found.Groups {
-		for _, e := range slices.Concat(g.Explanations, g.InCommon) {
+		for _, e := range slices.Concat(g.Explanations, g.InCommon()) {
 			name := e.Clauses[0].Path
 			if value, ok := explain.EqualValue(e); ok && name[0] != '$' {
 				traits[g.Cause] = append(traits[g.Cause], query.Trait{Cause: g.Cause, Name: name, Value: value, Count: e.Count, All: e.Count})

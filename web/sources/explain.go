@@ -62,6 +62,25 @@ func (v View) Explained(q Query, found *Failures) bool {
 	return found.Explained
 }
 
+// CountShared sets what the messages of a cause share, if Explain has left out some of its groups as too small. It sets
+// nothing if limit is over first.
+func (v View) CountShared(ctx context.Context, q Query, c *CauseOverview, limit time.Duration) error {
+	if c.Queues[len(c.Queues)-1].explained {
+		return nil
+	}
+	ctx, end, err := v.ask(ctx, limit)
+	if err != nil {
+		return err
+	}
+	defer end()
+
+	shared, timesOf, err := explain.SharedByCause(ctx, explainInput(q, c.Queues, func(visit func(View) error) error { return visit(v) }))
+	if err == nil {
+		c.Shared, c.TimesOf = shared, timesOf
+	}
+	return unlessTimedOut(err)
+}
+
 // ExplainBatches is Explain for a reader that keeps no view of all messages. batches shows them in the same order each
 // time that it is called. groups are sorted by falling count.
 func ExplainBatches(ctx context.Context, q Query, groups []FailureGroup, batches func(visit func(View) error) error) error {
@@ -144,6 +163,7 @@ func (f *Failures) setInsights(insights []Insight) {
 	for i := range min(len(insights), len(f.Groups)) {
 		g := &f.Groups[i]
 		g.Insight = insights[i]
+		g.explained = true
 		g.New = g.New && g.NoTime.Count == 0 // those may be of any age
 	}
 	f.Explained = true

@@ -132,7 +132,7 @@ func TestExplain_AnOutageBeforeARestart(t *testing.T) {
 	for m, mark := range unreportedMarks() {
 		for _, failing := range []int{0, 60} {
 			g := besideLive(t, 1, orderBug{}, mark, failing)
-			if got := slices.Concat(g.Explanations, g.InCommon); len(got) > 0 || g.Baseline != 200-failing {
+			if got := slices.Concat(g.Explanations, g.Oddities); len(got) > 0 || g.Baseline != 200-failing {
 				t.Errorf("mark %d: got %q beside %d, want nothing beside %d", m, leadFilters(got), g.Baseline, 200-failing)
 			}
 		}

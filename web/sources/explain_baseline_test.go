@@ -117,7 +117,7 @@ func TestExplain_OdditiesWithoutABaseline(t *testing.T) {
 		e.letters = slices.Repeat([]letter{{at: noon, contentType: c.contentType, raw: c.body}}, 3)
 
 		g := explained(t, e.sourcesOf(t, nil))[""]
-		if got := leadFilters(slices.Concat(g.Explanations, g.InCommon)); g.Count != 3 || !slices.Equal(got, c.want) {
+		if got := leadFilters(slices.Concat(g.Explanations, g.Oddities)); g.Count != 3 || !slices.Equal(got, c.want) {
 			t.Errorf("%d of %q: got %q, want %q", g.Count, c.body, got, c.want)
 		}
 	}

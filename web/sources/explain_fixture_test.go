@@ -185,7 +185,7 @@ func explained(t *testing.T, set *Set) map[string]FailureGroup {
 	groups := map[string]FailureGroup{}
 	for _, g := range found.Groups {
 		groups[g.Queue+g.Template] = g
-		for _, e := range slices.Concat(g.Explanations, g.InCommon) {
+		for _, e := range slices.Concat(g.Explanations, g.InCommon()) {
 			n, _, err := v.Count(t.Context(), Query{Filter: filter(t, g.Filter()+" AND "+e.Filter)}, time.Hour)
 			if err != nil || n.Matched != e.Count {
 				t.Errorf("%s selects %d in %s, want %d: %v", e.Filter, n.Matched, g.Queue, e.Count, err)

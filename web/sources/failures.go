@@ -42,6 +42,7 @@ type FailureGroup struct {
 	FailedIn string
 	// Insight is zero until [View.Explain] sets it.
 	Insight
+	explained bool
 }
 
 // Keep leaves the first n groups, and counts the messages of the rest as Other.

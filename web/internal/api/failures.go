@@ -42,7 +42,9 @@ type failureGroup struct {
 	Until        instant            `json:"until" doc:"when that ended"`
 	New          bool               `json:"new" doc:"it began after older failures, so it has no past to rise from"`
 	Explanations []groupExplanation `json:"explanations" doc:"what sets its messages apart; at most five, the best first"`
-	InCommon     []groupExplanation `json:"in_common" doc:"for a group without explanations: the fields that are null or empty in all its messages, and notable values that they share"`
+	InCommon     []commonValue      `json:"in_common" doc:"the first three most frequent values; before them, without explanations, what stands out in bodies"`
+	Others       uint64             `json:"other_failures" doc:"the matching failures of other causes"`
+	TimesOf      *string            `json:"times_of" doc:"what first, last, since and until are times of: failure, sending or both; null if none is recorded"`
 }
 
 type groupExplanation struct {
@@ -54,6 +56,25 @@ type groupExplanation struct {
 
 func newGroupExplanation(e sources.Explanation) groupExplanation {
 	return groupExplanation{e.Filter, e.Text, e.Count, e.Repeats}
+}
+
+type commonValue struct {
+	groupExplanation
+	Field      *octets `json:"field" doc:"null unless this is the most frequent value of a header or property"`
+	Value      *octets `json:"value" doc:"as displayed"`
+	ValueType  *string `json:"value_type" doc:"set if the field has several types"`
+	OtherCount *uint64 `json:"other_count" doc:"how many of other_failures the filter selects"`
+}
+
+func newCommonValue(e sources.Explanation) commonValue {
+	c := commonValue{groupExplanation: newGroupExplanation(e)}
+	if v := e.Shared; v != nil {
+		c.Field = new(octets(v.Path))
+		c.Value = new(octets(v.Value))
+		c.ValueType = nullIfEmpty(v.Type)
+		c.OtherCount = &v.OtherCount
+	}
+	return c
 }
 
 type example struct {
@@ -92,7 +113,8 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			Publishers: convert(g.Publishers, func(name string) octets { return octets(name) }),
 			Example:    example{g.Example.Source, g.Example.Seq},
 			Since:      instant(g.Since), Until: instant(g.Until), New: g.New,
-			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon, newGroupExplanation),
+			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon(), newCommonValue),
+			Others: g.Shared.Others, TimesOf: nullIfEmpty(g.TimesOf.String()),
 		}
 	})
 	if found.Undecided > 0 || req.Query.GroupsByBodyField() {

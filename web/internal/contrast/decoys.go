@@ -170,14 +170,15 @@ func (c *comparison) tellsTime(cells []cell) bool {
 	near, tried := 0, 0
 	for i := 0; i < len(cells); i += 1 + len(cells)/probes {
 		tried++
-		if isNear(cells[i].value, c.table.rows[cells[i].row].At) {
+		if IsNear(cells[i].value, c.table.rows[cells[i].row].At) {
 			near++
 		}
 	}
 	return 2*near > tried
 }
 
-func isNear(value string, at int64) bool {
+// IsNear reports whether a value is a date or an epoch time within some weeks of at, in seconds since 1970.
+func IsNear(value string, at int64) bool {
 	const (
 		reach    = 40 * day
 		earliest = 10 * reach // a smaller time is a position

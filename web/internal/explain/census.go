@@ -21,6 +21,7 @@ type census struct {
 	timed                     uint64 // failures that have a time
 	rare                      uint64 // failures in no group
 	realTime                  bool
+	values                    *valueSample
 }
 
 // moment has both clocks, since it is known only at the end which of them means something.
@@ -81,11 +82,14 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 	const allMoments, momentsOfGroup = 200_000, 20_000
 	each := float64(min(allMoments/len(in.Groups), momentsOfGroup))
 	c := &census{moments: make([][]moment, len(in.Groups)), routes: map[string]*routes{}}
+	c.values = newValueSample(in)
 	for _, g := range in.Groups {
 		c.routes[g.Queue] = &routes{map[string]bool{}, map[string]bool{}}
 	}
 	err := in.inspect(ctx, func() func(*query.Inspection) {
 		return func(i *query.Inspection) {
+			c.values.add(i)
+
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if !i.Failed {

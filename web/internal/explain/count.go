@@ -28,7 +28,7 @@ func countExactly(ctx context.Context, in *Input, results []contrast.Result) (in
 	groups := make([]groupTallies, len(results))
 	needed := false
 	for g, r := range results {
-		findings := slices.Concat(r.Findings, r.Common)
+		findings := slices.Concat(r.Findings, slices.DeleteFunc(r.Common, isSharedValue))
 		groups[g].rise, groups[g].findings = r.Rise, make([]tally, len(findings))
 		for i, f := range findings {
 			t := &groups[g].findings[i]
@@ -55,10 +55,16 @@ func countExactly(ctx context.Context, in *Input, results []contrast.Result) (in
 			}
 		}
 		insight.Explanations = confirmed(groups[g].findings[:len(r.Findings)], in.Counts[g])
-		insight.InCommon = confirmed(groups[g].findings[len(r.Findings):], in.Counts[g])
+		insight.Oddities = confirmed(groups[g].findings[len(r.Findings):], in.Counts[g])
 		insights = append(insights, insight)
 	}
 	return insights, err
+}
+
+// isSharedValue reports whether the table of shared values has a finding already.
+func isSharedValue(f contrast.Finding) bool {
+	c := f.Conditions[0]
+	return len(f.Conditions) == 1 && c.Section != contrast.Body && !c.Gone && (c.Test == contrast.Equal || c.Test == contrast.HasType)
 }
 
 func (g *groupTallies) add(i *query.Inspection) {

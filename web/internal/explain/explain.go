@@ -7,6 +7,7 @@ package explain
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -43,10 +44,27 @@ type Insight struct {
 	During uint64
 	// New is set if it has no past although older failures are known. Ended is set if it has stopped.
 	New, Ended bool
-	// Explanations has at most five, the best first. InCommon is for a group without explanations.
-	Explanations, InCommon []Explanation
+	// Explanations has at most five, the best first. Oddities is for a group without explanations, and has what
+	// Shared cannot say, such as a field of the body that is null in all messages.
+	Explanations, Oddities []Explanation
+	// Shared is about this group. SharedByCause is set in the first of several groups of a cause, and is about all of
+	// them that were explained.
+	Shared        query.Shared
+	SharedByCause *query.Shared
+	TimesOf       query.TimesOf
 	// Baseline is how many healthy messages it was compared with.
 	Baseline int
+}
+
+// InCommon returns the oddities, and then the first values that the messages share.
+func (in *Insight) InCommon() []Explanation {
+	list := slices.Clone(in.Oddities)
+	for _, v := range in.Shared.Leading() {
+		list = append(list, Explanation{
+			Filter: v.Filter, Text: v.Path + " " + v.Says(), Clauses: []Clause{{Path: v.Path, Says: v.Says()}}, Count: v.Count, Shared: &v,
+		})
+	}
+	return list
 }
 
 // Explanation is a property of many messages of a group.
@@ -59,6 +77,8 @@ type Explanation struct {
 	Count, During uint64
 	// Repeats is set if it selects about the same messages as the explanation before it.
 	Repeats bool
+	// Shared is set if it is the most frequent value of a field.
+	Shared *query.SharedValue
 }
 
 // Clause is one condition, such as "retries" and "is a string, was int32".
@@ -79,7 +99,8 @@ func Groups(ctx context.Context, in Input) ([]Insight, error) {
 		return nil, err
 	}
 	study := contrast.NewStudy(seen.times(&in), seen.observed(), seen.realTime)
-	sample, err := takeSample(ctx, &in, seen, study)
+	values := seen.values.candidates()
+	sample, err := takeSample(ctx, &in, seen, study, values)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +108,16 @@ func Groups(ctx context.Context, in Input) ([]Insight, error) {
 	if err != nil {
 		return nil, err
 	}
-	return countExactly(ctx, &in, results)
+
+	insights, err := countExactly(ctx, &in, results)
+	for g := range insights {
+		insights[g].TimesOf = values.total.timesOf[g]
+		insights[g].Shared = values.shared(g)
+		if cause := values.causeOf[g]; cause != g && slices.Index(values.causeOf, cause) == g {
+			insights[g].SharedByCause = new(values.shared(cause))
+		}
+	}
+	return insights, err
 }
 
 // inspect makes one pass over the messages.

@@ -97,7 +97,7 @@ func (s *sampler) addHealthy(study *contrast.Study, bytes int) {
 	}
 }
 
-func (s *sampler) fill(ctx context.Context) (err error) {
+func (s *sampler) fill(ctx context.Context, values *valueCounts) (err error) {
 	workers := func(from *Baseline) func() func(*query.Inspection) {
 		return func() func(*query.Inspection) {
 			return (&sampleWorker{sampler: s, baseline: from, reader: newRowReader(s.rowBytes)}).visit
@@ -115,12 +115,12 @@ func (s *sampler) fill(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	return s.input.inspect(ctx, workers(nil))
+	return values.during(ctx, s.input, workers(nil))
 }
 
-func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.Study) (contrast.Sample, error) {
+func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.Study, values *valueCounts) (contrast.Sample, error) {
 	s := newSampler(in, seen, study)
-	err := s.fill(ctx)
+	err := s.fill(ctx, values)
 
 	sample := contrast.Sample{Healthy: map[int][]contrast.Row{}, Failing: map[int][]contrast.Row{}, Rare: map[string][]contrast.Row{}}
 	for _, g := range s.groups {

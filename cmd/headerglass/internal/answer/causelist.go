@@ -12,6 +12,7 @@ import (
 
 	"github.com/rivo/uniseg"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/failures"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -19,7 +20,7 @@ import (
 const detailGap = " · "
 
 // writeCauses prints each group as the Failures page does, since no terminal is wide enough for a table of them:
-// what failed, then what sets it apart if that is known, then its id, place and time.
+// what failed, what sets it apart if that is known, what its messages share, and its id, place and time.
 func (p *Printer) writeCauses(a *Answer) error {
 	groups := a.groups[:min(len(a.groups), cmp.Or(a.Rows, len(a.groups)))]
 
@@ -54,7 +55,7 @@ func causeLines(g *sources.FailureGroup, width int) []string {
 	}
 
 	second := printable(explanations(g.Explanations).text)
-	if common := explanations(g.InCommon).text; second == "" && common != "" {
+	if common := explanations(g.Oddities).text; second == "" && common != "" {
 		second = "in common: " + printable(common)
 	}
 	if second == "" {
@@ -65,7 +66,21 @@ func causeLines(g *sources.FailureGroup, width int) []string {
 	if second != "" {
 		lines = append(lines, truncate(second, width))
 	}
+	for _, v := range g.Shared.Leading() {
+		lines = append(lines, sharedLine(g, &v, width))
+	}
 	return append(lines, detailLine(g, shown.Place(), width))
+}
+
+// sharedLine shortens the value, and never the counts.
+func sharedLine(g *sources.FailureGroup, v *query.SharedValue, width int) string {
+	counts := fmt.Sprintf(": %d of %d", v.Count, g.Count)
+	if g.Shared.Others > 0 {
+		counts += fmt.Sprintf(", other failures %d of %d", v.OtherCount, g.Shared.Others)
+	}
+
+	value := printable(v.Path + " " + v.Says())
+	return truncate(truncate(value, max(width-len(counts), narrowest))+counts, width)
 }
 
 // breakLine splits a text that is too wide at the last space that fits.
@@ -97,16 +112,27 @@ func detailLine(g *sources.FailureGroup, place string, width int) string {
 func period(g *sources.FailureGroup) string {
 	at := func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04Z") }
 
-	switch {
+	switch sent := g.TimesOf == query.TimesOfSending; {
+	case sent && g.New:
+		return "new, first sent at " + at(g.First)
+	case sent && g.Since.IsZero():
+		return "last sent at " + at(g.Last)
+	case sent:
+		return "sent " + rise(g, at)
 	case g.New:
 		return "new since " + at(g.First)
-	case !g.Until.IsZero():
-		sameDay := g.Since.UTC().Format(time.DateOnly) + " "
-		return at(g.Since) + " to " + strings.TrimPrefix(at(g.Until), sameDay)
 	case !g.Since.IsZero():
-		return "since " + at(g.Since)
+		return rise(g, at)
 	}
 	return "last " + at(g.Last)
+}
+
+func rise(g *sources.FailureGroup, at func(time.Time) string) string {
+	if g.Until.IsZero() {
+		return "since " + at(g.Since)
+	}
+	sameDay := g.Since.UTC().Format(time.DateOnly) + " "
+	return at(g.Since) + " to " + strings.TrimPrefix(at(g.Until), sameDay)
 }
 
 func joinKnown(separator string, parts ...string) string {

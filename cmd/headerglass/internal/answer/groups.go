@@ -81,7 +81,7 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 	if a.By != nil {
 		names = []string{"count", "value", "value_type", "first", "last", "filter"}
 	}
-	names = append(names, "since", "until", "new", "explanations", "in_common")
+	names = append(names, "since", "until", "new", "explanations", "in_common", "other_failures", "times_of")
 	for _, g := range a.groups {
 		row := []cell{
 			number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
@@ -94,7 +94,7 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 		}
 		isNew := strconv.FormatBool(g.New)
 		rows = append(rows, append(row, optionalMoment(g.Since), optionalMoment(g.Until), cell{text: isNew, json: isNew},
-			explanations(g.Explanations), explanations(g.InCommon)))
+			explanations(g.Explanations), inCommon(g.InCommon()), number(g.Shared.Others), optional(g.TimesOf.String())))
 	}
 	return names, rows
 }
@@ -126,6 +126,24 @@ func explanations(list []sources.Explanation) (c cell) {
 	return c
 }
 
+// inCommon is explanations with the field, the value and the count among the other failures.
+func inCommon(list []sources.Explanation) cell {
+	array := []byte{'['}
+	for i, e := range list {
+		if i > 0 {
+			array = append(array, ',')
+		}
+
+		shared := slices.Repeat([]cell{{null: true}}, 4)
+		if v := e.Shared; v != nil {
+			shared = []cell{{text: v.Path}, {text: v.Value}, optional(v.Type), number(v.OtherCount)}
+		}
+		array = appendObject(array, []string{"filter", "text", "count", "same_messages", "field", "value", "value_type", "other_count"},
+			append([]cell{{text: e.Filter}, {text: e.Text}, number(e.Count), {json: strconv.FormatBool(e.Repeats)}}, shared...))
+	}
+	return cell{text: explanations(list).text, json: string(append(array, ']'))}
+}
+
 type remoteGroup struct {
 	Cause                                    string
 	Reason, Queue, Type, Message, Site, Task typedjson.Octets
@@ -138,12 +156,17 @@ type remoteGroup struct {
 	New                                      bool
 	Explanations                             []remoteExplanation
 	InCommon                                 []remoteExplanation `json:"in_common"`
+	Others                                   uint64              `json:"other_failures"`
+	TimesOf                                  string              `json:"times_of"`
 }
 
 type remoteExplanation struct {
 	Filter, Text string
 	Count        uint64
 	Repeats      bool `json:"same_messages"`
+	Field, Value typedjson.Octets
+	ValueType    string `json:"value_type"`
+	OtherCount   uint64 `json:"other_count"`
 }
 
 func (g *remoteGroup) local(byValue bool) sources.FailureGroup {
@@ -157,14 +180,26 @@ func (g *remoteGroup) local(byValue bool) sources.FailureGroup {
 	if cause.HasValue {
 		cause.Value = string(*g.Value)
 	}
+	shared := query.Shared{Others: g.Others}
 	convert := func(remote []remoteExplanation) (list []sources.Explanation) {
 		for _, e := range remote {
-			list = append(list, sources.Explanation{Filter: e.Filter, Text: e.Text, Count: e.Count, Repeats: e.Repeats})
+			if len(e.Field) == 0 {
+				list = append(list, sources.Explanation{Filter: e.Filter, Text: e.Text, Count: e.Count, Repeats: e.Repeats})
+				continue
+			}
+			shared.Values = append(shared.Values, query.SharedValue{
+				Path: string(e.Field), Value: string(e.Value), Type: e.ValueType, Filter: e.Filter, Count: e.Count, OtherCount: e.OtherCount,
+			})
 		}
 		return list
 	}
+	insight := sources.Insight{
+		Since: g.Since, Until: g.Until, New: g.New, TimesOf: query.ParseTimesOf(g.TimesOf),
+		Explanations: convert(g.Explanations), Oddities: convert(g.InCommon),
+	}
+	insight.Shared = shared
 	return sources.FailureGroup{
 		Cause: cause, Text: string(g.Text), Timeline: query.Timeline{Count: g.Count, First: g.First, Last: g.Last},
-		Insight: sources.Insight{Since: g.Since, Until: g.Until, New: g.New, Explanations: convert(g.Explanations), InCommon: convert(g.InCommon)},
+		Insight: insight,
 	}
 }
