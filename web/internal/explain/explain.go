@@ -57,7 +57,7 @@ type Insight struct {
 }
 
 // InCommon returns the oddities, and then the first values that the messages share.
-func (in *Insight) InCommon() []Explanation {
+func (in Insight) InCommon() []Explanation {
 	list := slices.Clone(in.Oddities)
 	for _, v := range in.Shared.Leading() {
 		list = append(list, Explanation{
