@@ -61,6 +61,19 @@ func InputTime(t time.Time, loc *time.Location) string {
 // Stamp writes a moment in UTC with no more digits than it has.
 func Stamp(t time.Time) string { return ZonedTime(t, time.UTC, AllDigits) }
 
+// BarWidth says how long the interval of a chart's bar is.
+func BarWidth(d time.Duration) string {
+	switch {
+	case d >= 24*time.Hour && d%(24*time.Hour) == 0:
+		return Plural(int64(d/(24*time.Hour)), "day")
+	case d >= time.Hour && d%time.Hour == 0:
+		return Num(int64(d/time.Hour)) + " h"
+	case d >= time.Minute && d%time.Minute == 0:
+		return Num(int64(d/time.Minute)) + " min"
+	}
+	return Num(int64(d/time.Second)) + " s"
+}
+
 // Relative says how far t is from now: "3 min ago", "in 2 d". It is empty when now is not known.
 func Relative(t, now time.Time) string {
 	if now.IsZero() {

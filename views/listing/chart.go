@@ -173,7 +173,7 @@ func chartBand(h Histogram) (x, width int) {
 // barTitle says in words what one bar shows.
 func barTitle(bar int, h Histogram, loc *time.Location) string {
 	var w strings.Builder
-	w.WriteString(kit.Num(h.Counts[bar]) + " in " + stepWords(h.Width))
+	w.WriteString(kit.Num(h.Counts[bar]) + " in " + kit.BarWidth(h.Width))
 	w.WriteString(" from " + h.start(bar).In(loc).Format("15:04:05") + " " + kit.ZoneName(loc))
 	var told uint64
 	for _, s := range h.Series {
@@ -200,16 +200,4 @@ func chartLabel(h Histogram, loc *time.Location) string {
 	clock := func(t time.Time) string { return t.In(loc).Format("15:04:05") }
 	end := h.start(len(h.Counts))
 	return kit.Num(all) + what + clock(h.Start) + " to " + clock(end) + " " + kit.ZoneName(loc)
-}
-
-func stepWords(d time.Duration) string {
-	switch {
-	case d >= 24*time.Hour && d%(24*time.Hour) == 0:
-		return kit.Plural(int64(d/(24*time.Hour)), "day")
-	case d >= time.Hour && d%time.Hour == 0:
-		return kit.Num(int64(d/time.Hour)) + " h"
-	case d >= time.Minute && d%time.Minute == 0:
-		return kit.Num(int64(d/time.Minute)) + " min"
-	}
-	return kit.Num(int64(d/time.Second)) + " s"
 }
