@@ -104,10 +104,14 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	if err := respond.Resume(r.Context()); err != nil {
 		return err
 	}
-	return s.render(w, r, http.StatusOK, actions.JobDocument(s.jobPage(r, req, &j)))
+	p, err := s.jobPage(r, req, &j)
+	if err != nil {
+		return err
+	}
+	return s.render(w, r, http.StatusOK, actions.JobDocument(p))
 }
 
-func (s *Server) jobPage(r *http.Request, req *params.Request, j *action.Job) actions.Job {
+func (s *Server) jobPage(r *http.Request, req *params.Request, j *action.Job) (actions.Job, error) {
 	p := acting.DescribeJob(j)
 	p.Frame = s.frame(req)
 	back := p.Frame
@@ -136,7 +140,8 @@ func (s *Server) jobPage(r *http.Request, req *params.Request, j *action.Job) ac
 	if j.Verb != action.Restore && j.Report.Done > 0 {
 		p.Restorable = j.Report.ID
 	}
-	return p
+	err := s.addResult(r, req, j, &p)
+	return p, err
 }
 
 // reminders returns the links to the actions that an operator may want to return to.
@@ -171,15 +176,23 @@ func (s *Server) serveActionList(w http.ResponseWriter, r *http.Request) error {
 	if _, err := s.parseAction(r, r.URL.Query().Get("id") != ""); err != nil {
 		return err
 	}
-	jobs := s.cfg.Actions.Jobs()
-	if id := r.URL.Query().Get("id"); id != "" {
-		j, err := acting.Await(r.Context(), s.cfg.Actions, id)
-		if err != nil {
-			return actionError(err)
-		}
-		jobs = []action.Job{j}
+	id := r.URL.Query().Get("id")
+	if id == "" {
+		return api.WriteActions(w, s.token, s.cfg.Actions.Jobs(), nil)
 	}
-	return api.WriteActions(w, s.token, jobs)
+
+	j, err := acting.Await(r.Context(), s.cfg.Actions, id)
+	if err != nil {
+		return actionError(err)
+	}
+	if err := respond.Resume(r.Context()); err != nil {
+		return err
+	}
+	returns, err := s.returnsOf(r.Context(), &j)
+	if err != nil {
+		return err
+	}
+	return api.WriteActions(w, s.token, []action.Job{j}, returns)
 }
 
 func actionError(err error) error {

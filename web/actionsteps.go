@@ -66,7 +66,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 	}
 	s.logger.Info("an action was asked for", "step", r.PostForm.Get("do"), "action", string(j.Verb), "source", j.Source, "user", user)
 	if api.Serves(s.relative(r.URL.Path)) {
-		return api.WriteActions(w, s.token, []action.Job{j})
+		return api.WriteActions(w, s.token, []action.Job{j}, nil)
 	}
 	http.Redirect(w, r, s.links(&req).Job(j.ID), http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
@@ -94,10 +94,10 @@ func (s *Server) refusedStep(r *http.Request, req *params.Request, j *action.Job
 	}
 
 	return &shownError{err, func(f failure) (templ.Component, error) {
-		p := s.jobPage(r, req, j)
+		p, err := s.jobPage(r, req, j)
 		p.Refusal = f.Msg
 		p.Edited = acting.EditedOptions(j, r.PostForm)
-		return actions.JobDocument(p), nil
+		return actions.JobDocument(p), err
 	}}
 }
 

@@ -167,7 +167,7 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 		t.Errorf("the trial sent %d", got)
 	}
 	user.hit("Send the other 2,495")
-	user.reads("#step", "2,500 messages redriven.")
+	user.hasSent("2,500")
 	user.within(4)
 	eventual(t, "all are handled", func() bool { return handled.Load() == mended })
 
@@ -214,7 +214,7 @@ func TestDemoTellsItsIncident(t *testing.T) {
 	user.hitAmong("button.go", "Try 5")
 	user.reads("#trial", "none came back")
 	user.hitAmong("button.go", "Send the other")
-	user.reads("#step", "messages redriven.")
+	user.reads("#sent", "sent, and confirmed")
 	if report := eval[string](t, user.ctx, `document.querySelector("main").innerText`); strings.Contains(report, "failed,") || strings.Contains(report, "Not found") {
 		t.Error(report)
 	}
@@ -226,7 +226,7 @@ func TestDemoTellsItsIncident(t *testing.T) {
 	user.picture("demo-deadline")
 	user.click("Plan again without the deadline")
 	user.hitAmong("button.go", "Redrive 3 messages")
-	user.reads("#step", "3 messages redriven.")
+	user.hasSent("3")
 
 	user.open("/s/orders.dlq/failures")
 	user.hit("Live messages of all sources")

@@ -118,7 +118,8 @@ func TestNodeAnEditedPlanMustBeMadeAgain(t *testing.T) {
 	user.fillIn("rate", "\r")
 	user.awaitTrue("there is a new plan", fmt.Sprintf("!location.href.endsWith(%q)", plan))
 	user.hitAmong("button.go", "Redrive 1 message")
-	user.reads("h1", "1 sent to hold")
+	user.hasSent("1")
+	user.reads(".page-head", "to hold")
 	w.hasDepths(11, 0, 1)
 }
 
@@ -191,7 +192,8 @@ func TestNodeTheButtonOfATrialNeverSendsTheRest(t *testing.T) {
 	}
 
 	user.hit("Send the other 10")
-	user.reads("h1", "12 sent to orders")
+	user.hasSent("12")
+	user.reads(".page-head", "to orders")
 	w.hasDepths(0, 0, 0)
 }
 

@@ -60,7 +60,7 @@ func TestNodePartialPlanOffersTheOthersOnThePage(t *testing.T) {
 	user.click("Plan again with the other 3 messages")
 	user.reads("h1", "Redrive 13 messages from dlq to orders")
 	user.hit("Send all 13 without a trial")
-	user.reads("#step", "13 messages redriven.")
+	user.hasSent("13")
 
 	a.expect("orders", "12 13 14 15 16 17 18 19 20 21 22 23 24")
 	a.untilWaiting(t, "dlq", 0)

@@ -50,7 +50,8 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	user.reads(".plan-rows", "and 30 more")
 	user.audit("first-plan")
 	user.hit("Send all 40 without a trial")
-	user.reads("h1", "40 sent to orders")
+	user.hasSent("40")
+	user.reads(".page-head", "to orders")
 	user.within(3)
 	user.audit("result")
 	if d := a.take("orders", 40, false)[0]; string(d.Headers["raw"].([]byte)) != "\x00\xff" {
@@ -119,7 +120,7 @@ func TestNodeTrialOnThePage(t *testing.T) {
 		t.Errorf("%d were sent before the click, want 5", n)
 	}
 	user.hit("Send the other 33")
-	user.reads("#step", "38 messages redriven.")
+	user.hasSent("38")
 	eventually.Equal(t, hangTimeout, "all are handled", handled.Load, 38)
 	user.open("/failures")
 	user.reads(".page-head", "2 failed messages")
@@ -142,7 +143,8 @@ func TestNodeOneMessageIsSentAndRestoredOnThePage(t *testing.T) {
 	user.click("Redrive this message…")
 	user.reads("h1", "Redrive 1 message from dlq to orders")
 	user.hitAmong("button.go", "Redrive 1 message")
-	user.reads("h1", "1 sent to orders")
+	user.hasSent("1")
+	user.reads(".page-head", "to orders")
 	a.expect("orders", "3")
 
 	user.open("/activity")

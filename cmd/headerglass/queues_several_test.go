@@ -256,7 +256,7 @@ func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 	user.reads("h1", "Redrive 120 messages from 12 queues to 12 queues")
 	user.audit("plan")
 	user.hit("Send all 120 without a trial")
-	user.reads("#step", "In all: 120 messages redriven.")
+	user.hasSent("120")
 	user.within(4)
 	user.audit("result")
 	user.open("/failures")

@@ -158,12 +158,12 @@ func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {
 	user.reads("#plan", "2 messages cannot go: its deadline has passed")
 	user.audit("deadline-plan")
 	user.hitAmong("button.go", "Redrive 1 message")
-	user.reads("#step", "1 message redriven.")
+	user.hasSent("1")
 	user.picture("deadline-result")
 	user.click(offer)
 	user.reads("#plan", "header expires (2 messages)")
 	user.hitAmong("button.go", "Redrive 2 messages")
-	user.reads("#step", "2 messages redriven.")
+	user.hasSent("2")
 	a.expect("orders", "1 0 2")
 
 	// The offer keeps the other options, but for an edit of the deadline itself.
@@ -171,7 +171,7 @@ func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {
 	user.open("/actions?id=" + job.ID)
 	user.click(offer)
 	user.hitAmong("button.go", "Redrive 1 message")
-	user.reads("#step", "1 message redriven.")
+	user.hasSent("1")
 	if got := a.expect("orders", "3")[0].Headers; got["expires"] != nil || got["tenant"] != "acme" {
 		t.Errorf("the headers are %v, want a tenant and no deadline", got)
 	}

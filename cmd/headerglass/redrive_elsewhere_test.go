@@ -292,7 +292,7 @@ func (s sites) elsewhereOnThePage() {
 	user.picture("elsewhere-plan")
 	user.click("Plan again without the 4 messages that failed elsewhere")
 	user.hitAmong("button.go", "Redrive 2 messages")
-	user.reads("#step", "2 messages redriven.")
+	user.hasSent("2")
 	user.leave()
 	end()
 

@@ -98,9 +98,15 @@ type Job struct {
 	Asked     url.Values
 	TrialWait time.Duration
 	// Sent counts the messages that an ended action has acted on, and Onward is where to go then.
-	Sent   int
-	Onward shell.WayBack
-	Offer  Offer
+	Sent     int
+	Onward   shell.WayBack
+	Offer    Offer
+	Finished time.Time
+	// Returns is nil unless a redrive has ended. Report then lacks the lines of Routine.
+	Returns *Returns
+	Routine []string
+	// CauseTitle and Filter say which messages were chosen. They have no redacted value.
+	CauseTitle, Filter string
 	// Deadline is nil unless messages stay because of their deadline.
 	Deadline *DeadlineOffer
 	// Elsewhere is a new plan without the messages that have failed at another site.
@@ -216,6 +222,11 @@ func (j *Job) Reminder() string {
 		state = "its trial is running"
 	}
 	return j.title() + ": " + state
+}
+
+// hasRemarks reports whether the form of a redrive's result has anything to show.
+func (j *Job) hasRemarks() bool {
+	return j.Error != "" || j.Refusal != "" || len(j.Report) > 0 || j.offers()
 }
 
 // confirmation is the label of the button that carries a plan out.

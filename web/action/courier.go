@@ -22,6 +22,7 @@ type courier struct {
 	holding *holding       // nil while the queue is not held, and for Restore
 	pace    *rate.Limiter  // nil: no limit
 	inbox   sources.Batch
+	sent    *sentRecord // of the whole run; nil unless it is a redrive
 	// progressed is called when the outcome has changed.
 	progressed func()
 	// anyDone reports whether a message of any queue of the run has gone all the way.
@@ -113,6 +114,9 @@ func (c *courier) settle(items []*item) error {
 	c.outcome.Done += len(finished)
 	for i := 0; i < len(finished) && c.Chosen != nil; i++ {
 		c.Chosen.left = append(c.Chosen.left, finished[i].stored)
+	}
+	for i := 0; i < len(finished) && c.sent != nil; i++ {
+		c.sent.add(finished[i], c.Queue)
 	}
 	c.progressed()
 	return nil

@@ -96,7 +96,10 @@ func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
 		if r.Ended != nil {
 			r.Ended(ended)
 		}
-		d.update(func() { j.Job = ended })
+		d.update(func() {
+			j.Job = ended
+			d.remember(j, report.sent)
+		})
 	})
 	return j.ID, nil
 }

@@ -18,9 +18,10 @@ type holding struct {
 	ctx       context.Context
 	held      Held
 	read      source.Status
-	contended bool // another action with this journal holds the queue
-	acked     int  // acknowledgements that were sent, proven or not
-	heldLater int  // arrivals that a trial has read
+	contended bool         // another action with this journal holds the queue
+	acked     int          // acknowledgements that were sent, proven or not
+	heldLater int          // messages that were read after the plan
+	returns   *returnCount // nil until a redrive has sent something
 
 	// end lets Hold return, and gives its error.
 	end func(result error) error
@@ -110,9 +111,18 @@ func (q *queueRun) release(ctx context.Context, err error) error {
 	}
 	q.holding = nil
 
+	redriven := q.sent != nil && len(q.sent.signatures) > 0
+	looks := redriven && ctx.Err() == nil && h.ctx.Err() == nil && orderly(err)
+
 	ctx = context.WithoutCancel(ctx)
 	count := recount{lookup: q.lookup, holding: h, queue: q.Queue, deadLettered: q.deadLettered}
 	if h.ctx.Err() == nil || stopped(context.Cause(h.ctx)) { // otherwise the messages may be back already
+		count.whileHeld = q.depth(ctx, q.Queue)
+	}
+	if redriven {
+		count.cameBack = q.returnsIn(h)
+	}
+	if looks && q.lookAtArrivals(h, count.whileHeld) {
 		count.whileHeld = q.depth(ctx, q.Queue)
 	}
 

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -33,9 +34,10 @@ type Job struct {
 	Count, Done int
 	// Trial is how many of Count go first. The job is Planned again for the rest.
 	Trial int
-	// Report and Error are set at the end.
-	Report Report
-	Error  string
+	// Report, Error and Finished are set at the end.
+	Report   Report
+	Error    string
+	Finished time.Time
 
 	// Sources has all that it acts on; Source is the first.
 	Sources []string
@@ -50,6 +52,10 @@ type Job struct {
 	TrialResult string
 	// From has the queues of the first plan, and Brokers their brokers with the virtual hosts.
 	From, Brokers []string
+	// Conditions are those of the request's filter.
+	Conditions []string
+	// Routine has those lines of the report that the figures of Returns make unimportant, or out of date.
+	Routine []string
 	// Asked is that of the request.
 	Asked map[string][]string
 	// Queues has an entry for each of Sources.
@@ -83,7 +89,8 @@ type job struct {
 	stop      context.CancelFunc
 	listRules listRules
 	censor    *censor
-	omissions []string // of the first plan
+	omissions []string     // of the first plan
+	watch     *returnWatch // nil unless a redrive has ended, and is remembered
 }
 
 func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
@@ -91,6 +98,9 @@ func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	j.listRules = r.listRules
 	j.restores = r.ID
 	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning, Asked: r.Asked}
+	if r.Filter != nil {
+		j.Conditions = r.Filter.Conjuncts()
+	}
 	for _, part := range parts {
 		j.Sources = append(j.Sources, part.Source)
 		j.Queues = append(j.Queues, actionplan.Tally{Label: part.Source})
@@ -147,6 +157,7 @@ func (j *job) show(p *Plan) {
 func (j *job) ended(report Report, err error) Job {
 	ended := j.Job
 	ended.Stage = Ended
+	ended.Finished = time.Now()
 	ended.Queues = slices.Clone(j.Queues)
 	for i, o := range report.Queues {
 		ended.Queues[i].Done = o.Done
@@ -158,7 +169,10 @@ func (j *job) ended(report Report, err error) Job {
 
 	ended.Report = report
 	ended.Report.Queues = nil // its texts are not redacted
+	ended.Report.sent = nil
 	ended.Report.Lines = j.censor.lines(report.Lines...)
+	ended.Routine = j.censor.lines(report.routine...)
+	ended.Report.routine = nil
 	if report.Done > 0 { // the plan is out of sight by then
 		ended.Report.Lines = slices.Concat(ended.Report.Lines, j.censor.lines(j.omissions...))
 	}

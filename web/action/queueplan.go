@@ -62,6 +62,9 @@ type item struct {
 	foreign        *foreignFailure     // nil unless it is redriven, and has failed at another site
 	state          journal.State
 	stored         uint64 // its number in the explorer, if it was chosen there
+	// signature and checksum are those of sentRecord.
+	signature signature
+	checksum  uint64
 }
 
 // target is a queue with the messages for it, in their order.

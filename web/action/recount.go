@@ -30,7 +30,8 @@ type recount struct {
 	// intact is false if something has failed after messages were acknowledged. It may have been the broker, which
 	// can forget acknowledgements that it has applied.
 	intact       bool
-	deadLettered int // see courier
+	deadLettered int          // see courier
+	cameBack     *returnCount // nil unless messages were redriven
 
 	lines []string
 	// accounted says that the queue was counted, and has every message that was requeued.
@@ -83,6 +84,11 @@ func (c *recount) run(ctx context.Context) error {
 		return errBack
 	case now.Ready > want && c.deadLettered > 0:
 		say("%s Those are duplicates of refused messages, or have arrived meanwhile.", difference(c.queue, now.Ready, want))
+		if c.cameBack != nil {
+			say("%s", c.cameBack.describe(now.Ready-want))
+		}
+	case now.Ready > want && c.cameBack != nil:
+		say("%s %s", difference(c.queue, now.Ready, want), c.cameBack.describe(now.Ready-want))
 	case now.Ready > want && c.read.Consumers > 0:
 		say("%s Those have arrived meanwhile, or another consumer has requeued them.", difference(c.queue, now.Ready, want))
 	case now.Ready > want:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
@@ -29,9 +30,13 @@ type Report struct {
 	Entries []string
 	// Rest is nil unless the action has stopped after a trial that cannot tell.
 	Rest *actionplan.Rest
+
+	sent    *sentRecord
+	routine []string // see Job.Routine
 }
 
 func (r *run) report() (report Report) {
+	report.sent = r.sent
 	for _, q := range r.queues {
 		o := q.outcome
 		report.Queues = append(report.Queues, o)
@@ -46,14 +51,32 @@ func (r *run) report() (report Report) {
 	}
 
 	for _, q := range r.queues {
-		report.Lines = append(report.Lines, q.reportLines(report.ID != "")...)
+		lines := q.reportLines(report.ID != "")
+		report.Lines = append(report.Lines, lines...)
+		report.routine = append(report.routine, r.routineOf(q, lines)...)
 	}
 	if report.ID == "" {
 		report.Lines = append(report.Lines, r.unchanged()...)
 	} else if r.planID != "" {
 		report.Lines = append(report.Lines, fmt.Sprintf("In all: %s %s.", plural.Of(report.Done, "message"), r.Verb.past()))
+		report.routine = append(report.routine, report.Lines[len(report.Lines)-1])
 	}
 	return report
+}
+
+// routineOf returns those lines of a queue's report that have its count, the trial, or a recount in which nothing is missing.
+func (r *run) routineOf(q *queueRun, lines []string) []string {
+	routine := []string{q.outcome.DoneLine(string(r.Verb))}
+	if r.trial != nil {
+		routine = append(routine, r.trial.lines...)
+	}
+	if !q.unaccounted {
+		routine = append(routine, q.outcome.Recounts...)
+	}
+
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool {
+		return !slices.Contains(routine, line) && !slices.Contains(routine, strings.TrimPrefix(line, q.outcome.Label+": "))
+	})
 }
 
 // reportLines repeats what the plan has left behind only after acting, when the plan is out of sight.

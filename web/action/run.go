@@ -17,6 +17,7 @@ type run struct {
 	*common
 	queues []*queueRun // as they were given
 	trial  *trial      // nil: there is none
+	sent   *sentRecord // nil unless it is a redrive
 }
 
 // common is what the queues of a run share.
@@ -48,18 +49,20 @@ func newRun(request Request, parts []Part, planID string) *run {
 		connections: map[any]io.Closer{},
 	}}
 
+	if r.Verb == Redrive {
+		r.copies = newCopyLedger(r.journal, r.SkipSent)
+		r.sent = newSentRecord(&request)
+	}
+
 	pace := newPace(r.Rate)
 	for _, part := range parts {
 		q := newQueueRun(request, part, r.common)
 		q.pace = pace
+		q.sent = r.sent
 		q.progressed = r.progress
 		q.anyDone = r.anyDone
 		r.queues = append(r.queues, q)
 		r.budget.queues = append(r.budget.queues, part.Name)
-	}
-
-	if r.Verb == Redrive {
-		r.copies = newCopyLedger(r.journal, r.SkipSent)
 	}
 	return r
 }
@@ -178,6 +181,7 @@ func (r *run) confirm(ctx context.Context, plan *Plan) error {
 // sendAll returns what ends the whole run. A queue keeps an error that concerns it alone.
 func (r *run) sendAll(ctx context.Context) error {
 	r.linkRecords()
+	r.sent.begin(r.sending())
 	if r.trial != nil {
 		if err := r.trial.carryOut(ctx); err != nil {
 			return err

@@ -68,6 +68,7 @@ func (s *selector) unackedLater() int {
 
 func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.plan.Read++
+	checksum := s.q.sent.read(m)
 	s.batch.received(m.Redelivered())
 	if s.q.Filter != nil {
 		// A hint that depended on a redacted value would tell whether a guess of it is right.
@@ -119,6 +120,8 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 		s.q.prepareToSend(ctx)
 	}
 	if s.q.Verb == Redrive {
+		it.checksum = checksum
+		it.signature = s.q.sent.sign(s.q.preparer, m, &out)
 		it.second = s.forecast.of(ctx, &out)
 		it.foreign = s.q.sites.check(m, &s.q.record)
 	}

@@ -37,6 +37,7 @@ type trial struct {
 	retries   []*retryWatch
 	samples   trialSamples
 	result    actionplan.TrialResult
+	lines     []string // of the verdict
 }
 
 func (r *Request) trialWait() time.Duration { return cmp.Or(r.TrialWait, DefaultTrialWait) }
@@ -61,6 +62,7 @@ func (t *trial) conclude(ctx context.Context, v trialVerdict) error {
 	first.Remarks = append(first.Remarks, v.lines...)
 	first.Trial = v.result
 	t.result = v.result
+	t.lines = v.lines
 
 	switch rest := t.count() - len(t.samples.sent); {
 	case v.result == actionplan.CameBack:

@@ -113,8 +113,7 @@ func (w *failureWatch) poll(ctx context.Context, last bool) error {
 
 func (w *failureWatch) readArrivals(ctx context.Context, h *holding, last bool) error {
 	t := w.trial
-	held, ok := h.held.(capability.ArrivalReader[Writer])
-	if !ok {
+	if _, ok := h.held.(capability.ArrivalReader[Writer]); !ok {
 		t.blind = "this broker cannot show what comes back"
 		return nil
 	}
@@ -122,18 +121,15 @@ func (w *failureWatch) readArrivals(ctx context.Context, h *holding, last bool) 
 		return nil
 	}
 
-	reading, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	arrivals := &sampleReader{samples: &t.samples, in: w.own.preparer}
-	all, err := held.ReadArrivals(reading, newIntake(reading, fail, w.own, arrivals))
+	arrivals := &sampleReader{samples: &t.samples, in: w.own.preparer, returns: w.own.returnsIn(h)}
+	all, err := w.own.readArrivals(ctx, h, arrivals)
 	if !all {
 		t.blind = cmp.Or(t.blind, "not all arrivals were read: there were too many, or they were left to another consumer")
 	}
 	if arrivals.read > 0 {
-		h.heldLater += int(arrivals.read)
 		w.readAt = time.Now()
 	}
-	return cmp.Or(context.Cause(reading), err)
+	return err
 }
 
 // readWhole reports whether every message after the older ones was looked at.

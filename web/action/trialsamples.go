@@ -3,14 +3,10 @@ package action
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
 
-	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
@@ -22,52 +18,33 @@ type trialSamples struct {
 	suspectCause string
 }
 
-// sample is what a message is recognized by.
+// sample is a message of a trial.
 type sample struct {
-	name, id   string
-	body       [sha256.Size]byte
-	redrives   int64
-	convention string
-	cause      string // with which it came back; "": it has not
+	signature
+	name  string
+	cause string // with which it came back; "": it has not
 }
 
-func sampleOf(name string, out *outgoing) *sample {
-	headers, _ := wire.ViewContentHeader(out.header).HeaderTable()
-	s := &sample{name: name, id: out.identity(), body: sha256.Sum256(out.body)}
-	s.redrives = redrivesIn(fieldtable.View(headers, fieldtable.Lenient()))
-	if f := out.trail.failure; f != nil {
-		s.convention = f.Convention
-	}
-	return s
+func (t *trialSamples) add(name string, out *outgoing) {
+	t.sent = append(t.sent, &sample{signature: signatureOf(out), name: name})
 }
 
-func (t *trialSamples) add(name string, out *outgoing) { t.sent = append(t.sent, sampleOf(name, out)) }
-
-// recognize looks for an arrival among the samples: by its id, or else by its body and its count of redrives.
-func (t *trialSamples) recognize(ctx context.Context, in *preparer, m archive.Message) {
-	// Preparing it unwraps it, if its framework parks failures in a wrapper, and counts one more redrive.
-	out, _ := in.prepare(ctx, m, in.Queue, sender{impersonates: true})
-	if out.trail == nil {
-		return
-	}
-	arrival := sampleOf("", &out)
-	redrives := cmp.Or(redrivesIn(out.trail.headers), arrival.redrives-1)
+// recognize looks for an arrival among the samples.
+func (t *trialSamples) recognize(in *preparer, m archive.Message) {
+	a := in.arrivalOf(m)
 
 	suspect := false
 	for _, s := range t.sent {
-		plausible := s.redrives == redrives || s.redrives == 0 || (framework.Named(s.convention).Reencodes && s.convention == arrival.convention)
-		sameID := s.id != "" && s.id == arrival.id
-		sameBody := (s.id == "" || arrival.id == "") && s.body == arrival.body
-		if s.cause == "" && (sameID || (sameBody && plausible)) {
-			s.cause = in.shownCause(m, out.trail)
+		if s.cause == "" && s.matches(a.signature) {
+			s.cause = in.shownCause(m, a.trail)
 			return
 		}
-		suspect = suspect || (plausible && arrival.id == "")
+		suspect = suspect || (s.plausible(a.signature) && a.id == 0)
 	}
 
 	if suspect {
 		t.suspects++
-		t.suspectCause = in.shownCause(m, out.trail)
+		t.suspectCause = in.shownCause(m, a.trail)
 	}
 }
 
@@ -113,12 +90,17 @@ type sampleReader struct {
 	samples    *trialSamples
 	in         *preparer
 	skip, read int64
+	// returns is set if the action holds the queue, and so reports on its arrivals at the end.
+	returns *returnCount
 }
 
 func (r *sampleReader) take(ctx context.Context, m archive.Message) error {
 	r.read++
 	if r.read > r.skip {
-		r.samples.recognize(ctx, r.in, m)
+		r.samples.recognize(r.in, m)
+	}
+	if r.returns != nil {
+		return r.returns.take(ctx, m)
 	}
 	return nil
 }

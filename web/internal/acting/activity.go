@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/actions"
@@ -24,8 +23,7 @@ func DescribeActivity(journal string, v sources.View, causeTitle func(id string)
 	}
 	page.Total = len(records)
 
-	// A filter or an edit can quote any value. With no source open, nothing tells what is redacted.
-	redacts := len(v.Archives()) == 0 || slices.ContainsFunc(v.Archives(), func(a *archive.Archive) bool { return a.Redaction() != nil })
+	redacts := mayRedact(v)
 	open := Sources(v)
 	causes := causeNamer{lookUp: causeTitle, titles: map[string]string{}}
 

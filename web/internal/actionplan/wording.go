@@ -152,7 +152,7 @@ func (q *Queue) exceptions() []string {
 func (o *Outcome) Lines(verb string) (lines []string) {
 	if o.JournalID != "" {
 		lines = o.Failed.Lines("failed, and nothing was removed")
-		lines = append(lines, fmt.Sprintf("%s %s.", plural.Of(o.Done, "message"), Past(verb)))
+		lines = append(lines, o.DoneLine(verb))
 	}
 
 	name := func(names []string, text string) {
@@ -171,4 +171,9 @@ func (o *Outcome) Lines(verb string) (lines []string) {
 		name(o.Unremoved, "These were published, but may still be in the queue, so running it again may publish them twice: ")
 	}
 	return slices.Concat(lines, o.Remarks, o.Recounts)
+}
+
+// DoneLine is the one of Lines that counts the messages which were acted on.
+func (o *Outcome) DoneLine(verb string) string {
+	return fmt.Sprintf("%s %s.", plural.Of(o.Done, "message"), Past(verb))
 }

@@ -32,6 +32,16 @@ type actionJob struct {
 
 	Others        int  `json:"others" doc:"matches that the plan leaves out because the page had not stored them; others=true includes them"`
 	OthersUnknown bool `json:"others_unknown" doc:"there may be more such matches than others counts"`
+
+	Returns *actionReturns `json:"returns" doc:"what has become of a redrive so far; null unless it has ended, and a GET names its id"`
+}
+
+type actionReturns struct {
+	CameBack  int  `json:"came_back" doc:"its messages that have failed again"`
+	Doubtful  int  `json:"doubtful" doc:"arrivals that may be more of them"`
+	Unread    int  `json:"unread" doc:"messages that were not read, and may be more of them"`
+	Remaining int  `json:"remaining" doc:"the other messages in its queues, with the doubtful and unread ones"`
+	Complete  bool `json:"complete" doc:"no further arrival can have been missed"`
 }
 
 type actionQueue struct {
@@ -45,14 +55,19 @@ type actionQueue struct {
 	Journal *string  `json:"journal"`
 }
 
-// WriteActions sends jobs, and the token that changes them.
-func WriteActions(w http.ResponseWriter, token string, jobs []action.Job) error {
+// WriteActions sends jobs, and the token that changes them. returns is nil, or of the only job.
+func WriteActions(w http.ResponseWriter, token string, jobs []action.Job, returns *action.Returns) error {
 	text := func(line string) octets { return octets(line) }
 	queue := func(q actionplan.Tally) actionQueue {
 		return actionQueue{
 			Source: q.Label, Targets: convert(q.Targets, text), Journal: nullIfEmpty(q.JournalID),
 			Planned: q.Planned, Skipped: q.Skipped, Others: q.Others, Done: q.Done, Failed: q.Failed,
 		}
+	}
+
+	var found *actionReturns
+	if r := returns; r != nil {
+		found = &actionReturns{CameBack: r.CameBack, Doubtful: r.Doubtful, Unread: r.Unread, Remaining: r.Others, Complete: !r.Incomplete}
 	}
 
 	return Write(w, &actionList{token, convert(jobs, func(j action.Job) actionJob {
@@ -63,7 +78,7 @@ func WriteActions(w http.ResponseWriter, token string, jobs []action.Job) error 
 			ID: j.ID, Source: j.Source, Action: string(j.Verb), Stage: string(j.Stage), Plan: convert(j.Plan, text),
 			Count: j.Count, Trial: j.Trial, Done: j.Done, Failed: j.Report.Failed, Report: convert(j.Report.Lines, text),
 			Journal: nullIfEmpty(j.Report.ID), Error: knownText(j.Error), Queues: convert(j.Queues, queue), TrialResult: j.TrialResult,
-			Partial: j.Partial || j.Report.Partial, Others: j.Others, OthersUnknown: j.OthersUnknown,
+			Partial: j.Partial || j.Report.Partial, Others: j.Others, OthersUnknown: j.OthersUnknown, Returns: found,
 		}
 	})})
 }

@@ -1,0 +1,119 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/capability"
+)
+
+// mostLookedAt bounds the messages that a redrive reads at its end, so that it does not keep the queue for long.
+const mostLookedAt = 10_000
+
+// returnCount is the reader that counts a redrive's own messages among the arrivals in a queue that it still holds.
+type returnCount struct {
+	recognizer *recognizer
+	in         *preparer
+	// older is how many of the next messages were in the queue before anything was sent.
+	older int64
+	// read counts all messages, and arrivals those after the older ones.
+	read, arrivals     int64
+	returned, doubtful int64
+}
+
+func (c *returnCount) take(_ context.Context, m archive.Message) error {
+	c.read++
+	a := c.in.arrivalOf(c.recognizer.sent.asStored(m))
+	if c.older > 0 {
+		c.older--
+		if is, _ := c.recognizer.judge(&a); is == returned { // an equal message, unless a priority has put it in front
+			c.doubtful++
+		}
+		return nil
+	}
+
+	c.arrivals++
+	switch c.recognizer.take(&a) {
+	case returned:
+		c.returned++
+	case doubtful:
+		c.doubtful++
+	case stranger:
+	}
+	return nil
+}
+
+func (*returnCount) unackedLater() int { return 0 }
+
+// returnsIn returns the count of a holding, to which a trial adds too.
+func (q *queueRun) returnsIn(h *holding) *returnCount {
+	if h.returns == nil {
+		h.returns = &returnCount{recognizer: newRecognizer(q.sent), in: q.preparer, older: int64(h.read.Ready)} // #nosec G115 -- a count
+	}
+	return h.returns
+}
+
+// readArrivals holds the messages that are ready now too, and shows them to r. all is false if more are left.
+func (q *queueRun) readArrivals(ctx context.Context, h *holding, r reader) (all bool, err error) {
+	held, ok := h.held.(capability.ArrivalReader[Writer])
+	if !ok {
+		return false, nil
+	}
+
+	reading, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	count := q.returnsIn(h)
+	before := count.read
+	in := newIntake(reading, fail, q, r)
+
+	all, err = held.ReadArrivals(reading, in)
+	h.heldLater += int(count.read - before)
+	h.expiring = h.expiring || in.expiring
+	if cause := context.Cause(reading); cause != nil {
+		return all, cause
+	}
+	return all, err
+}
+
+// lookAtArrivals reads what has arrived during a redrive, if there is any and that harms nobody. now is the queue's
+// count. It reports whether it has tried to.
+func (q *queueRun) lookAtArrivals(h *holding, now Depth) bool {
+	count := q.returnsIn(h)
+	count.older += h.requeuedEarly()
+	if now.Ready <= count.older || now.Ready > mostLookedAt || !h.mayReadOn() {
+		return false
+	}
+
+	_, _ = q.readArrivals(h.ctx, h, count) // what is not read stays in doubt, and the requeue reports a lost connection
+	return true
+}
+
+// mayReadOn is false where reading further would need consent, cost a delivery or change the queue's order.
+func (h *holding) mayReadOn() bool {
+	costly := []source.Risk{source.RiskSharedQueue, source.RiskDelayedRetry, source.RiskRedeliveryCount, source.RiskUnknownLimit}
+	if slices.ContainsFunc(h.read.Preflight.Findings, func(f source.Finding) bool { return slices.Contains(costly, f.Risk) }) {
+		return false
+	}
+
+	// A quorum queue would put what was requeued early after the messages that are still held.
+	keepsOrder := h.requeuedEarly() == 0 || h.read.QueueType == "classic"
+	return keepsOrder && h.read.Consumers == 0 && !h.contended
+}
+
+// describe says what is known of the messages that a queue has beyond those expected.
+func (c *returnCount) describe(surplus int64) string {
+	sent := int64(len(c.recognizer.sent.signatures))
+	if c.arrivals == 0 {
+		return "The arrivals may be redriven messages that came back."
+	}
+
+	text := fmt.Sprintf("So far, %d of the %s came back", c.returned, plural.Of(sent, "redriven message"))
+	if inDoubt := min(c.doubtful+max(surplus-c.arrivals, 0), surplus-c.returned, sent-c.returned); inDoubt > 0 {
+		return fmt.Sprintf("%s, and %d more may have.", text, inDoubt)
+	}
+	return text + "."
+}

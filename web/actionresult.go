@@ -1,0 +1,101 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/acting"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// resultEvery is how often an open result asks when its queue was last counted, which no source announces.
+const resultEvery = 5 * time.Second
+
+// returnsOf returns nil unless the job is a redrive that has sent something.
+func (s *Server) returnsOf(ctx context.Context, j *action.Job) (*action.Returns, error) {
+	if j.Stage != action.Ended { // it may have ended since
+		return nil, nil //nolint:nilnil // most jobs have none
+	}
+	return s.cfg.Actions.Returns(ctx, j.ID, func(name string) (sources.View, bool) {
+		req, err := s.params.SelectSource(name, address.State{})
+		return req.View, err == nil
+	})
+}
+
+// addResult adds to the page of an ended job what has become of its messages, and what its summary needs.
+func (s *Server) addResult(r *http.Request, req *params.Request, j *action.Job, p *actions.Job) error {
+	if j.Stage != action.Ended || j.CameBack {
+		return nil
+	}
+	p.Filter = acting.ShareableFilter(req, j)
+	if req.Cause != "" {
+		p.CauseTitle = causeTitle(r.Context(), *req, req.Cause)
+	}
+
+	current := s.keepCurrent(req, "") // first, so that a change during the look is not missed
+	found, err := s.returnsOf(r.Context(), j)
+	if found == nil || err != nil {
+		return err
+	}
+	if !found.LookedAt.IsZero() {
+		p.Current = current
+		p.Current.Every = resultEvery
+	}
+
+	p.Returns = &actions.Returns{
+		CameBack: found.CameBack, Doubtful: found.Doubtful, Unread: found.Unread, Incomplete: found.Incomplete,
+		Others: found.Others, LookedAt: found.LookedAt, Elsewhere: found.Elsewhere, Dropped: found.Dropped,
+	}
+	p.Report = slices.DeleteFunc(slices.Clone(p.Report), func(line string) bool { return slices.Contains(j.Routine, line) })
+	return s.linkReturns(r.Context(), req, found, p.Returns)
+}
+
+// linkReturns takes the causes from the filter of the links, so that each count is that of the list it leads to.
+func (s *Server) linkReturns(ctx context.Context, page *params.Request, found *action.Returns, shown *actions.Returns) error {
+	queues := slices.DeleteFunc(slices.Clone(found.Queues), func(q action.QueueReturns) bool { return len(q.Seqs) == 0 })
+	for _, q := range queues {
+		shown.Left += q.Left
+	}
+	filter, err := acting.ReturnFilter(ctx, queues)
+	if filter == "" || err != nil {
+		return err
+	}
+
+	name := address.AllSources
+	if len(queues) == 1 {
+		name = queues[0].Source
+	}
+	state := address.State{Q: filter, Left: shown.Left > 0, Zone: page.Zone, Dialect: page.Dialect}
+	req, err := s.params.SelectSource(name, state)
+	if err != nil {
+		return err
+	}
+	links := s.links(&req)
+	shown.URL = links.Latest()
+
+	q, err := sources.QueryText{Filter: filter, Dialect: page.Dialect}.Compile()
+	if err != nil {
+		return err
+	}
+	failed, err := req.View.Failures(ctx, q, failuresTime)
+	if err != nil {
+		return err
+	}
+
+	for _, c := range failed.ByCause() {
+		g := groupOf(&c)
+		shown.Causes = append(shown.Causes, actions.ReturnCause{
+			Name: g.Name(), Message: g.Message(), URL: links.Cause(c.ID) + "#list", Count: c.Count, AsBefore: slices.Contains(found.Causes, c.ID),
+		})
+	}
+	slices.SortStableFunc(shown.Causes, func(a, b actions.ReturnCause) int { return cmp.Compare(b.Count, a.Count) })
+	shown.Causes = shown.Causes[:min(len(shown.Causes), maxFailureRows)]
+	return nil
+}
