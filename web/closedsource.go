@@ -39,6 +39,13 @@ func pageOfSource(given string) string {
 	return strings.TrimSuffix(path, "/")
 }
 
+// isSearch reports whether a result of pageOfSource has a filter.
+func isSearch(page string) bool {
+	_, query, _ := strings.Cut(page, "?")
+	values, _ := url.ParseQuery(query)
+	return values.Has("q") || values.Has("filter")
+}
+
 // isOpen reports whether the one source of req has not been closed since req was parsed.
 func (s *Server) isOpen(req *params.Request) bool {
 	now, err := s.sources.Of(req.Source)

@@ -17,6 +17,11 @@ type Overview interface {
 	SourceOf(vhost, queue string) string
 	// ReadAll opens every dead-letter queue that holds messages. It is called only if Config.Pick is set.
 	ReadAll(ctx context.Context) error
+	// Unopened sorts queues of DeadLetters that have no source by whether they can be read unasked. It goes by the
+	// listing, or with checkEach by the queues themselves. Like ReadOnce, it is called only if Config.Pick is set.
+	Unopened(ctx context.Context, waiting []source.DeadLetterQueue, checkEach bool) (source.Unopened, error)
+	// ReadOnce opens such queues as ReadAll does, except those that need consent now. It closes no other source.
+	ReadOnce(ctx context.Context, chosen []source.DeadLetterQueue) error
 }
 
 // QueueLister has Config.Queues and Config.Queue for one virtual host.

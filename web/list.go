@@ -62,7 +62,14 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 	if p.Cause, err = s.causePage(r, &req); err != nil {
 		return p, err
 	}
-	if p.Page, err = s.listPage(r, req, selected); p.Cause != nil {
+	left, err := s.leftOut(r, &req)
+	if err != nil {
+		return p, err
+	}
+	p.Page, err = s.listPage(r, req, selected)
+	p.LeftOut = left
+	p.Reload = left.StillReading() && selected.IsZero()
+	if p.Cause != nil {
 		p.Title, p.Section = p.Cause.Name(), shell.SectionFailures
 		p.Current = s.stillCurrent(current, req.View, p.Broker)
 		p.Reminders = s.reminders(r)

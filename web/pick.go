@@ -55,6 +55,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	respond.PauseWithoutMessages(r.Context())
 	look := Look{VHost: form.Get("vhost"), Queue: form.Get("queue"), AcceptCount: form.Get("accept") == string(source.RiskRedeliveryCount)}
 	then := pageOfSource(form.Get("then"))
+	look.KeepOthers = isSearch(then)
 	var err error
 	switch do := form.Get("do"); {
 	case do == "end":
@@ -207,9 +208,7 @@ func (s *Server) openAtOnce(ctx context.Context, l Look, onlyIfFree bool) (name 
 
 // disturbs reports whether an application is known to notice the read. A queue with consumers is not read unasked.
 func disturbs(checked source.Preflight) bool {
-	return checked.Consumers == 0 && slices.ContainsFunc(checked.Findings, func(f source.Finding) bool {
-		return f.Verdict == source.Warn && f.Known && !f.Accepted
-	})
+	return checked.Consumers == 0 && slices.ContainsFunc(checked.Findings, source.Finding.Disturbs)
 }
 
 // copyQuestion is the refusal of a copy that the user may overrule.

@@ -27,6 +27,8 @@ type Look struct {
 	From   string
 	// AcceptCount accepts source.RiskRedeliveryCount.
 	AcceptCount bool
+	// KeepOthers closes no source to make room, since the queue is opened for a search that they may have matches of.
+	KeepOthers bool
 
 	Exchange, Key string // for copies; Queue is empty
 	// AcceptMandatory and AcceptAlternate accept those risks of a copy.
@@ -56,6 +58,8 @@ type PickRules struct {
 	Follows bool
 	// Replaces names the source that Open closes to stay within Most. Empty: none.
 	Replaces string
+	// Searched names the sources that were read once for a search. They are among those that are open.
+	Searched []string
 	// Counted: queues that count deliveries may be looked into. Remedy ends the sentence that says
 	// so where they may not.
 	Counted bool
@@ -85,6 +89,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if len(p.Find) > maxQueueName || len(look) > maxQueueName {
 		return params.Invalid("name", "A queue name is limited to 255 bytes.")
 	}
+	p.MessageSearch = s.messageSearch(p.Find)
 	var known bool
 	if p.Order, known = queues.ParseOrder(r.URL.Query().Get("sortby")); !known {
 		return params.Invalid("sortby", "The parameter sortby names no column of the queues.")
@@ -101,6 +106,9 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
 			Remedy: rules.Remedy, Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(), Follows: rules.Follows,
 			WhileShown: rules.WhileShown, Then: pageOfSource(r.FormValue("then")),
+		}
+		if isSearch(p.Pick.Then) {
+			p.Pick.Replaces = ""
 		}
 		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
 		if question, asks := errors.AsType[copyQuestion](failed); asks {

@@ -64,6 +64,12 @@ func (s *Server) routes() []route {
 		Fields:   []string{"token", "do", "vhost", "queue", "from", "exchange", "key", "source", "accept", "back"},
 		Redirect: "to the source, or back to the queues",
 	}
+	readOnce := &api.Form{
+		Summary:  "Reads each of the chosen queues once, unless that needs consent",
+		Media:    "application/x-www-form-urlencoded",
+		Fields:   []string{"token", "queue"},
+		Redirect: "to the search",
+	}
 	compareLive := &api.Form{
 		Summary:  "Copies the arrivals of the queue in which the messages of a cause failed; needs --pick",
 		Media:    "application/x-www-form-urlencoded",
@@ -114,6 +120,9 @@ func (s *Server) routes() []route {
 		{path: address.PathQueues, role: viewer, postRole: viewer,
 			answers: "The broker's queues, with the dead-letter queues first",
 			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 8 << 20},
+		{path: address.PathUnopened, role: viewer, postRole: viewer,
+			answers: "The queues with waiting messages that a search leaves out; needs --pick",
+			on:      address.OnViews, get: s.serveUnopened, post: s.serveReadOnce, form: readOnce, work: 8 << 20},
 		{path: address.PathDeadLetters, role: viewer,
 			answers: "The same page as /queues",
 			also:    []address.Parameter{{Name: "empty", Meaning: "1: list the empty ones", Values: []string{"1"}}},

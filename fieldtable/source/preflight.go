@@ -75,6 +75,9 @@ type Finding struct {
 	Text     string // whole sentences, without secrets
 }
 
+// Disturbs reports whether it warns of something that an application is known to notice, and nobody has accepted that.
+func (f Finding) Disturbs() bool { return f.Verdict == Warn && f.Known && !f.Accepted }
+
 // Warnings returns the text of each warning that the user has not accepted.
 func (p Preflight) Warnings() (texts []string) {
 	for _, f := range p.Findings {

@@ -37,6 +37,8 @@ type Queue struct {
 	Delay time.Duration
 	// HoldsDeadLetters is set if its name or its wiring says that failures come to rest in it.
 	HoldsDeadLetters bool
+	// Obstacle is what the preflight check says to the listed facts. Only DeadLetters has it.
+	Obstacle Obstacle
 	// These are set where the broker did not report Ready and Unacknowledged, Consumers, the rates,
 	// or the policy with all that follows from it. The zero values then mean nothing.
 	DepthUnknown, ConsumersUnknown, RatesUnknown, PolicyUnknown bool

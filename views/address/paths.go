@@ -14,6 +14,7 @@ const (
 	PathDraft        = "/contract.json"
 	PathQueues       = "/queues"
 	PathDeadLetters  = "/dead-letters"
+	PathUnopened     = "/queues/unopened"
 	PathActions      = "/actions"
 	PathHealthy      = "/healthy"
 	PathActivity     = "/activity"

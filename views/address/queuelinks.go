@@ -27,6 +27,16 @@ func (l Links) QueuesIn(vhost string, pairs ...string) string {
 	return l.Queues() + "?" + v.Encode()
 }
 
+// Unopened is the page that offers the queues which the current search leaves out.
+func (l Links) Unopened() string { return l.urlOn(PathUnopened, l.State.fromStart(), OnViews) }
+
+// OpenForSearch is the page that asks before it opens a queue, and then leads to the current search in it.
+func (l Links) OpenForSearch(vhost, queue string) string {
+	search := l.State.fromStart()
+	search.Columns = nil
+	return l.QueuesIn(vhost, "look", queue, "then", PathList+question(search.encodeOn(OnViews)))
+}
+
 // Look is that page before a queue is opened; find is what the listed names contain.
 func (l Links) Look(queue, find string) string { return l.QueuesIn("", "look", queue, "name", find) }
 

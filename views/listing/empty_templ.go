@@ -127,7 +127,7 @@ func Empty(p Page) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		case p.List.Empty == EmptyNoMatch:
-			if p.Broker.Unseen().Any() {
+			if p.Broker.Unseen().Any() || p.LeftOut.lacksQueues() {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<h2>No match in the part that was searched</h2>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

@@ -15,6 +15,8 @@ type Page struct {
 	List  List
 	// Sources are the lines of the overview; none: there is one source only.
 	Sources []Source
+	// LeftOut is nil unless the list is a search of all queues.
+	LeftOut *LeftOut
 }
 
 // InPart reports whether something on the page has not been counted to the end.

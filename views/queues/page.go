@@ -30,6 +30,8 @@ type Page struct {
 
 	source.Queues
 	Find string // what the names hold
+	// MessageSearch is the URL that searches messages for Find.
+	MessageSearch string
 	// In is the virtual host that was asked for; "" lists all, and opens in that of the broker's URL.
 	In string
 	// Sources are the names of the sources that read a queue, by the queue.

@@ -511,9 +511,9 @@ func current(p Frame, section Section) templ.Attributes {
 	return templ.Attributes{"aria-current": "page"}
 }
 
-// sectionOf leaves the filter behind: every source has a link, and a filter can be long. Each has its own columns.
+// sectionOf keeps the filter. Each source has its own columns.
 func sectionOf(p Frame, source string) string {
-	links := p.Links.Unfiltered().OfAllSources()
+	links := p.Links.OfAllSources()
 	if source != p.Links.Source {
 		links.State.Columns = nil
 	}

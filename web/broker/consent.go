@@ -74,7 +74,8 @@ func (c *Consumer) prompt(ctx context.Context) bool {
 
 // readsOnceUnasked reports whether each session must find out whether its read needs consent.
 func (c *Consumer) readsOnceUnasked() bool {
-	return c.cfg.Mode == source.Peek && c.cfg.Snapshot && !c.cfg.ModeConsents && !c.checkOnly && !c.cfg.CountOnly
+	asks := !c.checkOnly || c.checksConsent
+	return c.cfg.Mode == source.Peek && c.cfg.Snapshot && !c.cfg.ModeConsents && asks && !c.cfg.CountOnly
 }
 
 func (c *Consumer) checksUse() bool {

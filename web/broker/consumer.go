@@ -31,9 +31,11 @@ type Consumer struct {
 	offset   offset
 	now      func() time.Time
 
-	checkOnly bool          // a session ends after the preflight check
-	holder    *holder       // if set, it takes a session over after the preflight check
-	reread    chan struct{} // a token asks peek to read a released queue again
+	checkOnly bool // a session ends after the preflight check
+	// checksConsent makes that check include whether the read needs consent.
+	checksConsent bool
+	holder        *holder       // if set, it takes a session over after the preflight check
+	reread        chan struct{} // a token asks peek to read a released queue again
 
 	running atomic.Bool
 	// overQuota is set while the latest session was refused by a claim.

@@ -64,6 +64,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 		if few {
 			l.findSlowPollers(ctx, &host, byVHost[name])
 		}
+		l.addObstacles(&host, byVHost[name], policies)
 		hosts = append(hosts, host)
 	}
 	return hosts, nil

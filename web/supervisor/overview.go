@@ -52,7 +52,8 @@ func (p *picker) ReadAll(ctx context.Context) error {
 	p.closed = nil
 	p.supervisor.readAll.Store(p)
 	for _, m := range p.supervisor.all() {
-		if s := m.Status(); m.spec.rereads && s.Refreshable() && !s.RefreshCounts {
+		ofDeadLetters := m.spec.rereads || (m.spec.rule != nil && slices.Contains(p.searched, m.Name))
+		if s := m.Status(); ofDeadLetters && s.Refreshable() && !s.RefreshCounts {
 			_ = m.lookOn() // somebody else was first
 		}
 	}

@@ -65,10 +65,15 @@ type picker struct {
 	everyVHost bool
 	shared     *broker.SharedConnection // of Read all
 
+	permissions queueCache[bool]
+	obstacles   queueCache[source.Obstacle]
+
 	mu     sync.Mutex
 	opened []string    // one by one, the oldest first
 	read   []string    // by Read all, which hold nothing and so count toward no limit
 	closed [][2]string // virtual hosts and queues that were closed since Read all
+	// searched were read once for a search. They hold nothing either, and only the user closes them.
+	searched []string
 }
 
 func (p *picker) Rules() web.PickRules {
@@ -76,15 +81,15 @@ func (p *picker) Rules() web.PickRules {
 	defer p.mu.Unlock()
 	return web.PickRules{
 		Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold,
-		Most: mostPicked, Replaces: strings.Join(p.toReplace(), ", "), Follows: !p.base.HoldsAlone,
-		WhileShown: p.supervisor.whileShown,
+		Most: mostPicked + len(p.searched), Replaces: strings.Join(p.toReplace(), ", "), Follows: !p.base.HoldsAlone,
+		WhileShown: p.supervisor.whileShown, Searched: slices.Clone(p.searched),
 	}
 }
 
 func (p *picker) Opened() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.Clone(p.opened)
+	return slices.Concat(p.opened, p.searched)
 }
 
 // config returns the consumer's configuration for what was picked.
@@ -141,7 +146,10 @@ func (p *picker) Open(l web.Look) (string, error) {
 		return name, err
 	}
 
-	unused := p.toReplace()
+	var unused []string
+	if !l.KeepOthers {
+		unused = p.toReplace()
+	}
 	if len(p.opened) >= mostPicked && len(unused) == 0 {
 		return "", fmt.Errorf("%d queues are open from this page, which is the limit; close one first", mostPicked)
 	}
@@ -199,12 +207,13 @@ func copyRule(cfg broker.Config) *broker.DeadLetterRule {
 
 func (p *picker) End(name string) error {
 	p.mu.Lock()
-	known := slices.Contains(p.opened, name) || slices.Contains(p.read, name)
+	known := slices.Contains(slices.Concat(p.opened, p.read, p.searched), name)
 	if m := p.supervisor.member(name); known && m != nil && len(p.read) > 0 {
 		p.closed = append(p.closed, [2]string{m.Status().VHost, m.spec.Broker.Queue})
 	}
 	same := func(other string) bool { return other == name }
 	p.opened, p.read = slices.DeleteFunc(p.opened, same), slices.DeleteFunc(p.read, same)
+	p.searched = slices.DeleteFunc(p.searched, same)
 	p.mu.Unlock()
 	if !known {
 		return errors.New("no source of this name is open from this page")

@@ -64,7 +64,7 @@ func sourceOf(r *http.Request, q address.State) string {
 	all := q.All && name != ""
 
 	switch r.URL.Path {
-	case address.PathActivity, address.PathDeadLetters:
+	case address.PathActivity, address.PathDeadLetters, address.PathUnopened:
 		all = true
 	case address.PathQueues:
 		all = q.All || r.Method != http.MethodPost

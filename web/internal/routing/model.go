@@ -177,3 +177,6 @@ func (m *Model) Queue(name string) (Queue, Answer) {
 
 // BindingsOf returns the bindings that lead to a queue. The caller must not change them.
 func (m *Model) BindingsOf(queue string) []*Binding { return m.into[destination{name: queue}] }
+
+// Broker is the product and version, as far as they are known.
+func (m *Model) Broker() source.Broker { return m.facts.Broker }

@@ -1,0 +1,198 @@
+package web
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/a-h/templ"
+	"github.com/go-chi/chi/v5"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/views/queues"
+	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/internal/gate"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
+)
+
+const (
+	// A search waits for the broker's queues for unopenedWait. The request goes on for unopenedTimeout, for the next search.
+	unopenedWait    = 1500 * time.Millisecond
+	unopenedTimeout = 30 * time.Second
+	// maxChoiceForm is enough for the longest names of all queues that are offered at a time.
+	maxChoiceForm = 256 << 10
+)
+
+// searchesAllQueues reports whether a list could be taken for a search of the whole broker.
+func (s *Server) searchesAllQueues(r *http.Request, req *params.Request) bool {
+	ofAll := req.Together || chi.URLParam(r, "source") == address.AllSources
+	return ofAll && s.cfg.Overview != nil && req.Q != "" && req.FilterErr == nil && req.Cause == ""
+}
+
+// leftOut returns what a search of all queues has not covered, or nil for any other list.
+func (s *Server) leftOut(r *http.Request, req *params.Request) (*listing.LeftOut, error) {
+	if !s.searchesAllQueues(r, req) {
+		return nil, nil
+	}
+
+	respond.Pause(r.Context())
+	found := make(chan listing.LeftOut, 1)
+	go func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), unopenedTimeout)
+		defer cancel()
+		found <- s.askLeftOut(ctx)
+	}()
+
+	left := listing.LeftOut{Unknown: true}
+	select {
+	case left = <-found:
+	case <-time.After(unopenedWait):
+	case <-r.Context().Done():
+	}
+	if err := respond.Resume(r.Context()); err != nil {
+		return nil, err
+	}
+
+	left.Picks = s.cfg.Pick != nil
+	for _, name := range s.sources.Names() {
+		if one, err := req.View.Alone(name); err == nil {
+			left.Open = append(left.Open, listing.Source{Name: name, Status: one.Status()})
+		}
+	}
+	return &left, nil
+}
+
+func (s *Server) askLeftOut(ctx context.Context) (left listing.LeftOut) {
+	var err error
+	left.Unopened, err = s.unopened(ctx, s.recentListing, false)
+	left.Unknown = err != nil
+	if s.cfg.Pick != nil {
+		left.ReadOnce = s.cfg.Pick.Rules().Searched
+	}
+	return left
+}
+
+// waitingUnopened returns the queues with waiting messages that have no source.
+func (s *Server) waitingUnopened(ctx context.Context, list func(context.Context) *queueListing) ([]source.DeadLetterQueue, error) {
+	if err := s.whyNoManagement(ctx); err != nil {
+		return nil, err
+	}
+	listed := list(ctx)
+	if listed.err != nil && len(listed.Others) == 0 { // with queues, only their routing is unknown
+		return nil, listed.err
+	}
+	return slices.DeleteFunc(listed.Waiting(), func(q source.DeadLetterQueue) bool {
+		return s.cfg.Overview.SourceOf(q.VHost, q.Name) != ""
+	}), nil
+}
+
+func (s *Server) unopened(ctx context.Context, list func(context.Context) *queueListing, checkEach bool) (source.Unopened, error) {
+	waiting, err := s.waitingUnopened(ctx, list)
+	if err != nil || len(waiting) == 0 || s.cfg.Pick == nil {
+		return source.Unopened{Closed: len(waiting)}, err
+	}
+	return s.cfg.Overview.Unopened(ctx, waiting, checkEach)
+}
+
+// serveUnopened offers the queues that a search has left out.
+func (s *Server) serveUnopened(w http.ResponseWriter, r *http.Request) error {
+	if s.cfg.Overview == nil {
+		return errNoQueues
+	}
+	if s.cfg.Pick == nil {
+		return errNoPick
+	}
+	respond.PauseWithoutMessages(r.Context())
+	return s.unopenedPage(w, r, nil)
+}
+
+// unopenedPage needs a paused request. failed is why the last choice was not read, or nil.
+func (s *Server) unopenedPage(w http.ResponseWriter, r *http.Request, failed error) error {
+	found, unlisted := s.unopened(r.Context(), s.freshListing, true)
+	if err := respond.Resume(r.Context()); err != nil {
+		return err
+	}
+	req, err := s.params.ParseAnyFilter(r)
+	if err != nil {
+		return err
+	}
+
+	frame := s.frame(&req)
+	frame.Title = queues.ChoiceTitle
+	choice := queues.Choice{Unopened: found, Unlisted: unlisted != nil}
+	if failed == nil {
+		failed = unlisted
+	}
+	if failed == nil {
+		return s.render(w, r, http.StatusOK, queues.ChoiceDocument(frame, choice))
+	}
+	return &shownError{&sentenceError{errPick, sentence(failed)}, func(f failure) (templ.Component, error) {
+		choice.Error = f.Msg
+		return queues.ChoiceDocument(frame, choice), nil
+	}}
+}
+
+// serveReadOnce reads the chosen queues, and leads back to the search. That names those which need consent by now.
+func (s *Server) serveReadOnce(w http.ResponseWriter, r *http.Request) error {
+	r.Body = http.MaxBytesReader(w, r.Body, maxChoiceForm)
+	if err := r.ParseForm(); err != nil {
+		return params.Invalid("form", "The form data is not valid.")
+	}
+	if s.cfg.Pick == nil || s.cfg.Overview == nil {
+		return errNoPick
+	}
+	if !s.isToken(r.PostForm.Get("token")) {
+		return errToken
+	}
+	if _, err := s.params.ParseAnyFilter(r); err != nil {
+		return err
+	}
+
+	chosen := r.PostForm["queue"]
+	audit := &gate.Of(r.Context()).Entry
+	audit.Event = access.EventSource
+	audit.Step = "search"
+	audit.Source = strings.Join(chosen, " ")
+
+	respond.PauseWithoutMessages(r.Context())
+	if err := s.readOnce(r.Context(), chosen); err != nil {
+		return s.unopenedPage(w, r, err)
+	}
+	awaitBriefly(r.Context(), func() bool { return !s.sources.View().Status().Loading() })
+
+	req, err := s.params.ParseAnyFilter(r) // now there may be others beside the primary source
+	if err != nil {
+		return err
+	}
+	http.Redirect(w, r, s.links(&req).MessageList(), http.StatusSeeOther) // #nosec G710 -- a path of this site
+	return nil
+}
+
+// readOnce takes only names from the form. All else is as the broker tells it now.
+func (s *Server) readOnce(ctx context.Context, chosen []string) error {
+	if len(chosen) == 0 {
+		return errors.New("choose at least one queue")
+	}
+	waiting, err := s.waitingUnopened(ctx, s.freshListing)
+	if err != nil {
+		return err
+	}
+	return s.cfg.Overview.ReadOnce(ctx, slices.DeleteFunc(waiting, func(q source.DeadLetterQueue) bool {
+		return !slices.Contains(chosen, queues.ChoiceValue(q))
+	}))
+}
+
+// messageSearch returns the URL that searches all queues for a text.
+func (s *Server) messageSearch(text string) string {
+	links := address.Links{Base: s.base}
+	if s.primaryName() != "" {
+		links.Scope = address.BesidePrimary
+	}
+	return links.ReadAs(text, address.TypedAny)
+}
