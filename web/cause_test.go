@@ -56,8 +56,8 @@ func (r *response) link(class string) string {
 func TestFailuresLeadWithWhatIsNew(t *testing.T) {
 	f := newCause(t)
 	want := []string{
-		"ClassCastException no int new 30 where retries is a string, was int32 Orders.place new since 11:00 today 30",
-		"SocketTimeoutException timed out Rates.fetch steady 60",
+		"ClassCastException no int new 30 where retries is a string, was int32 Orders.place new since 11:00 today (sent) 30",
+		"SocketTimeoutException timed out All 60 have retries = 2 as int32. Of the 30 other failures, none does. Rates.fetch steady 60",
 	}
 	page := f.get("/failures").want(http.StatusOK).wantText("2 causes", "90 failed messages, today.")
 	if got := page.causes(); !slices.EqualFunc(got, want, sameWords) {
@@ -88,13 +88,13 @@ func TestTheListOfCausesDoesNotWaitForExplanations(t *testing.T) {
 func TestThePageOfACause(t *testing.T) {
 	f := newCause(t)
 	link := f.get("/failures").link("cause")
-	page := f.get(link).want(http.StatusOK).wantText("This is new since <b>2026-03-01 11:00 UTC</b>. In all 30 messages, <code>retries</code>",
+	page := f.get(link).want(http.StatusOK).wantText("the first was sent at <b>2026-03-01 11:00 UTC</b>. In all 30 messages, <code>retries</code>",
 		"shop.Orders.place(Orders.java:7)", "2 lines of libraries", "Redrive them as int32…")
 	if rows := len(page.rows()); rows != 30 || find(page.html(), "class", "only") != nil {
 		t.Errorf("%d rows, want 30, and no link to only these 30", rows)
 	}
 	id := strings.TrimPrefix(link, "/?cause=")
-	f.get("/m/61?cause="+id).want(http.StatusOK).wantText("This is new since", `class="seqno">61<`)
+	f.get("/m/61?cause="+id).want(http.StatusOK).wantText("This is new", `class="seqno">61<`)
 	f.get(page.link("button convert go")).wantText("--set &#39;retries:int32&#39; --trial 5", "$failure.cause = "+id, "Release the queue and copy the command")
 	if command := text(find(f.get(page.link("button convert go")).html(), "id", "command")); strings.Contains(command, "$left") {
 		t.Errorf("the command is %s", command)
@@ -141,7 +141,7 @@ func TestFailuresCountWhatIsStillInTheQueue(t *testing.T) {
 	f.get("/failures").wantText("1 cause<", "60 failed messages", "Include 30 messages that left the queue")
 	f.get("/failures?left=1").wantText("2 causes", "90 failed messages")
 	f.get("/api/failures").wantText(`"failed":90`)
-	if page := f.get(link).wantText("ClassCastException", "None of its messages is in the queue any more", "This is new since"); strings.Contains(string(page.body), `id="redrive"`) {
+	if page := f.get(link).wantText("ClassCastException", "None of its messages is in the queue any more", "This is new"); strings.Contains(string(page.body), `id="redrive"`) {
 		t.Error("the page offers to redrive what has left")
 	}
 }

@@ -18,7 +18,7 @@ import (
 // liveComparison describes the comparison of a cause's largest group with live traffic.
 func (s *Server) liveComparison(v sources.View, g *sources.FailureGroup) failures.LiveComparison {
 	baseline, possible := v.BaselineOf(g)
-	return failures.LiveComparison{Baseline: baseline, Offered: possible && s.cfg.Pick != nil, Compared: g.Baseline}
+	return failures.LiveComparison{Baseline: baseline, Offered: possible && s.cfg.Pick != nil, Compared: g.Baseline, Choices: v.OriginChoices(g)}
 }
 
 // largestGroup returns the messages of the request's cause in the queue in which most of them failed.
@@ -35,12 +35,12 @@ func (s *Server) largestGroup(r *http.Request) (params.Request, *sources.Failure
 	return req, g, err
 }
 
-// serveLiveComparison starts the copy, and leads back to the cause, which shows its progress.
+// serveLiveComparison starts the copy, and leads back to the cause, which shows its progress or the queues to choose from.
 func (s *Server) serveLiveComparison(w http.ResponseWriter, r *http.Request) error {
 	if s.cfg.Pick == nil {
 		return errNoPick
 	}
-	r.Body = http.MaxBytesReader(w, r.Body, 1<<10)
+	r.Body = http.MaxBytesReader(w, r.Body, 2<<10)
 	if !s.isToken(r.PostFormValue("token")) {
 		return errToken
 	}
@@ -55,7 +55,7 @@ func (s *Server) serveLiveComparison(w http.ResponseWriter, r *http.Request) err
 	audit.Source = g.Queue
 
 	respond.Pause(r.Context())
-	if err := req.View.CopyBaseline(g); err != nil {
+	if err := req.View.CopyBaseline(g, r.PostFormValue("queue")); err != nil {
 		return &sentenceError{errPick, sentence(err)}
 	}
 

@@ -74,9 +74,9 @@ func (b *hangingBroker) configure(c *Config, _ *archiveConfig) {
 	orders.OfQueue = true
 	orders.Baselines = b
 	orders.LookOn = func() error { return b.block("LookOn") }
-	orders.FailedIn = func(archive.Message) string {
+	orders.FailedIn = func(archive.Message) []string {
 		_ = b.block("FailedIn")
-		return "orders"
+		return []string{"orders"}
 	}
 	orders.Routing = func() routing.Loader {
 		return func(ctx context.Context) (*routing.Model, error) {

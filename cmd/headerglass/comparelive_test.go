@@ -14,7 +14,9 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // rejectedIn puts dead letters with nothing but x-death into orders.dlq. They are in a currency that live traffic lacks.
@@ -112,6 +114,42 @@ func TestNodeCompareLiveFindsTheQueueAsARedriveDoes(t *testing.T) {
 	user.hit("Compare with live traffic")
 	user.pointAt(2, 2)
 	user.reads("#live-comparison", `healthy messages of "orders"`)
+}
+
+// Spring records the exchange and the key, and not the queue.
+func TestNodeCompareLiveWhereTheKeyLeadsToTwoQueues(t *testing.T) {
+	testtier.Exhaustive(t)
+	q := startBusyQueue(t, nil, nil)
+	q.fill(t, "orders.dlq", false, nil, 0)
+	q.fill(t, "invoices", false, nil, 0)
+	noError(t, q.ch.QueueBind("invoices", "order.placed", "shop", false, nil))
+	for i := range int64(20) {
+		m := orderIn("CHF", i)
+		m.Headers["x-exception-message"] = "no rate"
+		m.Headers["x-original-exchange"] = "shop"
+		m.Headers["x-original-routingKey"] = "order.placed"
+		noError(t, q.ch.Publish("", "orders.dlq", false, false, m))
+	}
+	q.untilWaiting(t, "orders.dlq", 20)
+	defer q.keepOrdering()()
+
+	out, errs := q.compareLive(q.management)
+	wantSaid(t, errs, `healthy messages of "invoices" and "orders".`)
+	wantSaid(t, out, `"explanations":[{"filter":"$body.currency`)
+
+	user := q.explore("orders.dlq", "--management", q.management)
+	awaitRead(t, user.site, 20)
+	user.open("/failures")
+	user.click("no rate")
+	user.hit("Compare with live traffic")
+	user.reads("#live-comparison", "Their route leads to 2 queues")
+	user.audit("choice")
+	for _, queue := range []string{"orders", "invoices"} {
+		do(t, user.ctx, "choose "+queue, browsertest.Click(`#live-comparison button[value="`+queue+`"]`))
+		user.pointAt(2, 2)
+		user.reads("#live-comparison", `Compared with 500 healthy messages of "`+queue+`"`)
+	}
+	q.untilWaiting(t, "orders.dlq", 20)
 }
 
 func TestNodeCompareLiveSaysWhyNot(t *testing.T) {

@@ -59,7 +59,7 @@ func wantMembers(t *testing.T, what string, value any, members string) {
 func TestNodeDocumentedFieldsOfQuery(t *testing.T) {
 	t.Parallel()
 	a := withTwoDeadLetterQueues(t)
-	const group = "count filter first last since until new in_common explanations "
+	const group = "count filter first last since until new in_common explanations other_failures times_of "
 	for flags, members := range map[string]string{
 		"--failures":        group + "cause reason type message site queue",
 		"--failures --by i": group + "value value_type",

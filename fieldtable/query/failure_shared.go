@@ -9,10 +9,13 @@ import (
 
 // Shared is the most frequent value of each header and property among some failed messages.
 type Shared struct {
-	// Values has one for each field. The value that is most ahead of its share among the other failures is first.
+	// Values has one for each field. The folded ones are last. The value whose share is furthest above that among the
+	// other failures is first.
 	Values []SharedValue
 	// Others counts the failures of other causes.
 	Others uint64
+	// Partial is set if the messages have too many names or values, so that some may be missing. The counts are exact.
+	Partial bool
 }
 
 // SharedValue is the most frequent value of one field.

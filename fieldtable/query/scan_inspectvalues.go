@@ -25,9 +25,9 @@ const (
 
 // These limit the memory of a worker if a publisher makes up names.
 const (
-	mostWalkedFields = 1024
-	walkedDepth      = 3
-	longestWalkedKey = 300
+	mostWalkedFields  = 1024
+	walkedDepth       = 3
+	longestWalkedPath = 300
 )
 
 // valueWalker is the working memory of Inspection.Values.
@@ -76,7 +76,7 @@ func (i *Inspection) Values(visit func(*InspectedValue)) {
 	}
 }
 
-// RecordsFailure reports whether the value is a part of the current message's failure, or a copy of its exception.
+// RecordsFailure reports whether a value is a copy of the current message's exception.
 func (i *Inspection) RecordsFailure(v *InspectedValue) bool {
 	f, _ := i.scratch.failure()
 	text := v.Key[valueKeyHead:]
@@ -122,7 +122,7 @@ func (w *valueWalker) showProperties() {
 func (w *valueWalker) showTable(scan fieldtable.Scanner, parent *walkedField, depth int) {
 	for scan.Next() {
 		field := w.fieldOf(parent, scan.Name())
-		if field.lastMessage == w.messages || len(field.path) > longestWalkedKey {
+		if field.lastMessage == w.messages || len(field.path) > longestWalkedPath {
 			continue
 		}
 		field.lastMessage = w.messages
@@ -166,7 +166,7 @@ func (w *valueWalker) fieldOf(parent *walkedField, name []byte) *walkedField {
 
 // showElements shows each text of the loaded array once.
 func (w *valueWalker) showElements(path string) {
-	if w.elements == nil {
+	if w.elements == nil || len(w.elements) > mostWalkedFields { // a large map is slow to clear
 		w.elements = map[string]bool{}
 	}
 	clear(w.elements)

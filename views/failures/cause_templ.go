@@ -170,7 +170,7 @@ func CauseHead(f shell.Frame, p *CausePage) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		if len(p.Shared.Values) > 0 {
+		if len(p.Shared.Values) > 0 || p.Shared.Partial {
 			templ_7745c5c3_Err = shared(&f, p).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

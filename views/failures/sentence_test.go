@@ -28,3 +28,22 @@ func TestTheTimeOfAFewIsNotGivenForAll(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestATimeOfSendingIsNoTimeOfFailure(t *testing.T) {
+	now := time.Date(2027, 1, 4, 4, 6, 0, 0, time.UTC)
+	c := clock{now, time.UTC}
+
+	for _, trend := range []Trend{{}, {New: true}, {New: true, Ended: true}, {Since: now}, {Since: now, Until: now}} {
+		var cause CausePage
+		cause.Timeline = query.Timeline{Count: 29, First: now, Last: now}
+		cause.Trend = trend
+		cause.TimesOf = query.TimesOfSending
+
+		if got := fmt.Sprint(lead(&cause, c)); !strings.Contains(got, "sent at") || strings.Contains(got, "failed at") {
+			t.Errorf("%+v: got %s, want the time of sending", trend, got)
+		}
+		if got := c.when(&cause.Group, true); !strings.Contains(got, "sent") {
+			t.Errorf("%+v: got %q, want the time of sending", trend, got)
+		}
+	}
+}

@@ -15,15 +15,17 @@ import (
 
 const needsTarget = ", so a target must be given"
 
-// FailedIn returns the queue in which a stored message has failed, which is where a redrive would send it. It returns
-// "" if that is not known. It changes nothing at the broker.
-func FailedIn(ctx context.Context, b Broker, m archive.Message) string {
+// FailedIn returns the queue in which a stored message has failed, which is where a redrive would send it. If its
+// route leads to several queues, it returns them all, and if nothing is known, none. It changes nothing at the broker.
+func FailedIn(ctx context.Context, b Broker, m archive.Message) []string {
 	p := preparer{Request: &Request{Queue: m.Origin().Queue}, lookup: new(lookup)}
 	p.use(b)
 
 	m = m.Unwrapped()
-	queue, _ := p.origin(ctx, m, p.checkedTrail(ctx, m))
-	return queue
+	if queue, _ := p.origin(ctx, m, p.checkedTrail(ctx, m)); queue != "" {
+		return []string{queue}
+	}
+	return slices.Sorted(slices.Values(p.possibleOrigins))
 }
 
 // recordedOrigin returns the queue that the headers lead to, or why there is none.
@@ -88,6 +90,7 @@ func (p *preparer) originOfExpired(ctx context.Context, t *trail, deaths []death
 	case t.redrivenTo != "" && len(ledTo) == 0 && t.parkedAfterWaiting():
 		return t.redrivenTo, ""
 	case len(ledTo) > 1 && !slices.Contains(ledTo, p.Queue):
+		p.possibleOrigins = ledTo
 		return "", fmt.Sprintf("it last waited in queue %q, which leads to several queues (%s)%s", last.queue, quoted(ledTo), needsTarget)
 	}
 	return "", fmt.Sprintf("it expired in queue %q, which has no consumer and may be a waiting queue%s; if it is a work queue "+
@@ -102,6 +105,7 @@ func (p *preparer) frameworkOrigin(ctx context.Context, t *trail) (queue, reason
 	case slices.Contains(queues, t.redrivenTo), t.redrivenTo != "" && len(queues) == 0 && t.failure.Exchange == "":
 		return t.redrivenTo, ""
 	case len(queues) > 1:
+		p.possibleOrigins = queues
 		return "", fmt.Sprintf("its original exchange and key lead to several queues (%s)%s", quoted(queues), needsTarget)
 	}
 	return "", "it does not name the queue that it came from, and no binding that could be seen tells" + needsTarget

@@ -33,6 +33,8 @@ type preparer struct {
 	*lookup
 	scratch  sources.Batch
 	redriven *earlierRedrives
+	// possibleOrigins has the queues between which origin last could not decide.
+	possibleOrigins []string
 }
 
 // sender is the user that publishes.

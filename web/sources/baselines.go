@@ -2,6 +2,7 @@ package sources
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -45,7 +46,7 @@ func (v View) BaselineOf(g *FailureGroup) (_ source.Baseline, possible bool) {
 	}
 
 	for _, b := range baselines.List() {
-		if b.Queue == v.originOf(g) {
+		if slices.Contains(v.originOf(g).Compared, b.Queue) {
 			return b.Baseline, true
 		}
 	}
@@ -55,19 +56,37 @@ func (v View) BaselineOf(g *FailureGroup) (_ source.Baseline, possible bool) {
 // ErrNoOrigin says that there is no queue whose traffic could be copied.
 var ErrNoOrigin = errors.New("the messages do not name the queue in which they failed, so there is no traffic to copy")
 
-// CopyBaseline starts copying the arrivals of the queue in which a group's messages failed.
-func (v View) CopyBaseline(g *FailureGroup) error {
+// OriginChoices returns the queues of which CopyBaseline has found that one must be chosen, or nil.
+func (v View) OriginChoices(g *FailureGroup) []string {
+	if queues := v.originOf(g).Possible; len(queues) > 1 {
+		return queues
+	}
+	return nil
+}
+
+// CopyBaseline starts copying the arrivals of the queue in which a group's messages failed. If that may be one of
+// several, chosen names it. Without that name it copies nothing, and OriginChoices has the queues afterwards.
+func (v View) CopyBaseline(g *FailureGroup, chosen string) error {
 	baselines := v.baselinesFor(g)
 	if baselines == nil {
 		return errors.New("the messages are not from a virtual host whose queues this page may open")
 	}
 
-	v.lookUpOrigin(g)
-	queue := v.originOf(g)
-	if queue == "" {
+	origin := OriginOf(g, v.lookUpOrigin(g))
+	switch {
+	case len(origin.Possible) == 0:
 		return ErrNoOrigin
+	case slices.Contains(origin.Possible, chosen):
+		origin.Compared = []string{chosen}
+	case len(origin.Possible) > 1 || chosen != "": // the bindings may have changed since the choice was offered
+		origin.Compared = nil
 	}
-	return baselines.Copy(queue)
+
+	v.set.origins.put(g, origin)
+	if len(origin.Compared) == 0 {
+		return nil
+	}
+	return baselines.Copy(origin.Compared[0])
 }
 
 // Baselines returns the copies of live traffic that were made for the sources of v.

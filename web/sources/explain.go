@@ -118,9 +118,8 @@ func explainInput(q Query, groups []FailureGroup, views func(visit func(View) er
 		return views(func(v View) error { return visit(v.unfiltered(q)) })
 	}
 
-	in.FailedIn = map[int]string{}
-	for i, g := range groups {
-		in.FailedIn[i] = g.FailedIn
+	for _, g := range groups {
+		in.Origins = append(in.Origins, g.Origin)
 		in.Groups, in.Counts = append(in.Groups, g.Cause), append(in.Counts, g.Count)
 	}
 	return in
@@ -209,6 +208,7 @@ func (v View) insightKey(q Query, found *Failures) (key [sha256.Size]byte) {
 	}
 	for _, g := range found.Groups[:min(len(found.Groups), explain.MaxGroups)] {
 		_, _ = fmt.Fprintf(h, " %q %d %d %d %d", g.Filter(), g.Count, g.First.UnixNano(), g.Last.UnixNano(), g.Example.Seq)
+		_, _ = fmt.Fprintf(h, " %q", v.originOf(&g).Compared)
 	}
 	h.Sum(key[:0])
 	return key

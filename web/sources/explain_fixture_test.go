@@ -108,6 +108,8 @@ func encodeFields(e *encode.Encoder, fields map[string]any) {
 			e.Int32(name, v)
 		case int64:
 			e.Int64(name, v)
+		case func(*encode.Encoder, string):
+			v(e, name)
 		case map[string]any:
 			e.Nested(name, func(e *encode.Encoder) { encodeFields(e, v) })
 		}

@@ -160,7 +160,7 @@ func TestExplain_WithoutAPast(t *testing.T) {
 	groups := explained(t, e.sourcesOf(t, nil))
 	e.expect(t, groups["qtyped"], noRise, "type(retries) = longstr")
 	e.expect(t, groups["qvalued"], noRise)
-	if got := leadFilters(groups["qvalued"].InCommon()[:1]); !slices.Equal(got, []string{"tenant = 'wayne'"}) {
+	if got := leadFilters(groups["qvalued"].InCommon()); !slices.Contains(got, "tenant = 'wayne'") {
 		t.Errorf("in common are %q, want the tenant", got)
 	}
 	for name, want := range map[string][2]bool{"qold": {false, false}, "qtyped": {true, false}, "qvalued": {true, true}} {

@@ -38,8 +38,8 @@ type FailureGroup struct {
 	Example    Key
 	// Text is the template with the values that all of its messages share.
 	Text string
-	// FailedIn is the queue that a redrive would choose, if that was looked up. A copy of it is the baseline.
-	FailedIn string
+	// Origin is where it has failed, if that was looked up.
+	Origin Origin
 	// Insight is zero until [View.Explain] sets it.
 	Insight
 	explained bool

@@ -1,12 +1,15 @@
 package sources
 
 import (
-	"cmp"
 	"slices"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/explain"
 )
+
+// Origin is the queues in which a group may have failed, and those that it is compared with.
+type Origin = explain.Origin
 
 // mostOrigins is far more than the copies of live traffic that are kept.
 const mostOrigins = 256
@@ -14,7 +17,7 @@ const mostOrigins = 256
 // originCache has the queues that were looked up for copies of live traffic, so that no page has to ask the broker.
 type originCache struct {
 	mu     sync.Mutex
-	queues map[originKey]string
+	queues map[originKey]Origin
 }
 
 type originKey struct {
@@ -22,39 +25,51 @@ type originKey struct {
 	cause  query.Cause
 }
 
-// lookUpOrigin asks in which queue the example of a group has failed.
-func (v View) lookUpOrigin(g *FailureGroup) {
+// lookUpOrigin asks in which queues the example of a group may have failed.
+func (v View) lookUpOrigin(g *FailureGroup) (queues []string) {
 	of, err := v.Alone(g.Example.Source)
 	if err != nil || of.members[0].FailedIn == nil {
-		return
+		return nil
 	}
 	example, err := v.Get(g.Example)
 	if err != nil {
-		return
+		return nil
 	}
-	queue := of.members[0].FailedIn(example)
+	return of.members[0].FailedIn(example)
+}
 
-	c := &v.set.origins
+func (c *originCache) put(g *FailureGroup, origin Origin) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.queues == nil || len(c.queues) >= mostOrigins {
-		c.queues = map[originKey]string{}
+		c.queues = map[originKey]Origin{}
 	}
-	c.queues[originKey{g.Example.Source, g.Cause}] = queue
+	c.queues[originKey{g.Example.Source, g.Cause}] = origin
 }
 
-// originOf falls back on the queue that the messages name.
-func (v View) originOf(g *FailureGroup) string {
+func (v View) originOf(g *FailureGroup) Origin {
 	c := &v.set.origins
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return cmp.Or(g.FailedIn, c.queues[originKey{g.Example.Source, g.Cause}], g.Queue)
+	if origin, known := c.queues[originKey{g.Example.Source, g.Cause}]; known {
+		return origin
+	}
+	return OriginOf(g, nil)
+}
+
+// OriginOf returns the origin of a group for the result of action.FailedIn, with all of its queues compared. It falls
+// back on the queue that the messages name.
+func OriginOf(g *FailureGroup, failedIn []string) Origin {
+	if len(failedIn) == 0 && g.Queue != "" {
+		failedIn = []string{g.Queue}
+	}
+	return Origin{Possible: failedIn, Compared: failedIn}
 }
 
 func (v View) withOrigins(groups ...FailureGroup) []FailureGroup {
 	groups = slices.Clone(groups)
 	for i := range groups {
-		groups[i].FailedIn = v.originOf(&groups[i])
+		groups[i].Origin = v.originOf(&groups[i])
 	}
 	return groups
 }

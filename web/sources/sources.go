@@ -39,7 +39,7 @@ type Source struct {
 	// Routing is broker.Consumer.Routing. It is nil if the source is not a broker.
 	Routing func() routing.Loader
 	// FailedIn is action.FailedIn at the broker of the source. It may be nil.
-	FailedIn func(archive.Message) string
+	FailedIn func(archive.Message) []string
 	// Bodies has more of bodies than the archive. Nil: nobody has.
 	Bodies Bodies
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues

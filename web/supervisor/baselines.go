@@ -67,14 +67,14 @@ func (b memberBaselines) Copy(queue string) error {
 }
 
 // lookUpOrigin is sources.Source.FailedIn.
-func (m *member) lookUpOrigin(failed archive.Message) string {
+func (m *member) lookUpOrigin(failed archive.Message) []string {
 	const timeout = 10 * time.Second
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 
 	router, err := broker.NewRouter(*m.spec.Broker)
 	if err != nil {
-		return ""
+		return nil
 	}
 	defer router.Close()
 	return action.FailedIn(ctx, router, failed)

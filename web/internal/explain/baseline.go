@@ -1,8 +1,8 @@
 package explain
 
 import (
-	"cmp"
 	"context"
+	"slices"
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -17,6 +17,14 @@ type Baseline struct {
 	query.Part
 	// Copies is the queue whose arrivals it copies, or "". Without one, the route of a message tells its queue.
 	Copies string
+}
+
+// Origin is where a group has failed, as far as the broker's bindings tell.
+type Origin struct {
+	// Possible has several queues if the route of the messages leads to all of them.
+	Possible []string
+	// Compared has the queues whose copies are the group's baseline.
+	Compared []string
 }
 
 func (b *Baseline) inspect(ctx context.Context, newVisitor func() func(*query.Inspection)) error {
@@ -56,7 +64,32 @@ func (o *originals) has(i *query.Inspection) bool {
 // wentTo reports whether a healthy message went to the queue of a group. copies is that of its Baseline.
 func (c *census) wentTo(in *Input, group int, copies string, i *query.Inspection) bool {
 	queue := in.Groups[group].Queue
-	return (copies != "" && copies == cmp.Or(in.FailedIn[group], queue)) || c.routes[queue].has(i)
+	origin := &in.Origins[group]
+
+	switch {
+	case slices.Contains(origin.Compared, copies):
+		return len(origin.Compared) == 1 || c.firstCopyOf(group, copies, i) == copies
+	case slices.Contains(origin.Possible, copies): // the user has chosen another, although the route is the same
+		return false
+	}
+	return (copies != "" && copies == queue && len(origin.Compared) == 0) || c.routes[queue].has(i)
+}
+
+type copiedArrival struct {
+	group       int
+	fingerprint uint32
+}
+
+// firstCopyOf keeps an arrival from counting twice, since one route brings it to each of the queues.
+func (c *census) firstCopyOf(group int, copies string, i *query.Inspection) string {
+	arrival := copiedArrival{group, i.Fingerprint(isStamp)}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.firstCopies[arrival] == "" {
+		c.firstCopies[arrival] = copies
+	}
+	return c.firstCopies[arrival]
 }
 
 // EachHealthy shows visit the messages of in.Healthy that are the baseline of the first group, with the index of their

@@ -20,8 +20,10 @@ type census struct {
 	failed, recorded, healthy uint64
 	timed                     uint64 // failures that have a time
 	rare                      uint64 // failures in no group
-	realTime                  bool
-	values                    *valueSample
+	// firstCopies has, for a group that is compared with several queues, the one in which an arrival was met first.
+	firstCopies map[copiedArrival]string
+	realTime    bool
+	values      *valueSample
 }
 
 // moment has both clocks, since it is known only at the end which of them means something.
@@ -82,6 +84,7 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 	const allMoments, momentsOfGroup = 200_000, 20_000
 	each := float64(min(allMoments/len(in.Groups), momentsOfGroup))
 	c := &census{moments: make([][]moment, len(in.Groups)), routes: map[string]*routes{}}
+	c.firstCopies = map[copiedArrival]string{}
 	c.values = newValueSample(in)
 	for _, g := range in.Groups {
 		c.routes[g.Queue] = &routes{map[string]bool{}, map[string]bool{}}

@@ -31,8 +31,8 @@ type Input struct {
 	Counts []uint64
 	// Scanned is set if messages arrived when a queue was scanned, so that their arrival says nothing.
 	Scanned bool
-	// FailedIn has the queue of a group, by its index, where the broker has told more than its messages do.
-	FailedIn map[int]string
+	// Origins has that of each group.
+	Origins []Origin
 }
 
 // Insight is what is known about one group beyond its count.

@@ -37,7 +37,7 @@ func SharedByCause(ctx context.Context, in Input) (query.Shared, query.TimesOf, 
 func (c *valueCounts) shared(subject int) query.Shared {
 	cause := c.causeOf[subject]
 	messages := c.total.counts[subject]
-	result := query.Shared{Others: c.total.failed - c.total.counts[cause]}
+	result := query.Shared{Others: c.total.failed - c.total.counts[cause], Partial: c.partial[subject]}
 
 	for path, field := range c.fields {
 		key, count := c.mostFrequent(field, subject)
@@ -63,9 +63,24 @@ func (c *valueCounts) shared(subject int) query.Shared {
 		return float64(v.Count)/float64(messages) - float64(v.OtherCount)/float64(max(result.Others, 1))
 	}
 	slices.SortFunc(result.Values, func(a, b query.SharedValue) int {
-		return cmp.Or(cmp.Compare(lead(b), lead(a)), cmp.Compare(b.Count, a.Count), compareFields(a.Path, b.Path))
+		return cmp.Or(cmp.Compare(a.Fold, b.Fold), cmp.Compare(lead(b), lead(a)), cmp.Compare(b.Count, a.Count), compareFields(a.Path, b.Path))
 	})
-	return result
+	return within(result, sharedBytes/len(c.causeOf))
+}
+
+// sharedBytes limits the values of all subjects together, since several results are cached.
+const sharedBytes = 2 << 20
+
+// within drops the last values until the rest fit into some bytes.
+func within(s query.Shared, bytes int) query.Shared {
+	for i, v := range s.Values {
+		if bytes -= sampledValueOverhead + len(v.Path) + len(v.Value) + len(v.Filter); bytes < 0 {
+			s.Values = slices.Clone(s.Values[:i])
+			s.Partial = true
+			break
+		}
+	}
+	return s
 }
 
 func (c *valueCounts) mostFrequent(field *countedField, subject int) (key string, count uint64) {

@@ -12,8 +12,9 @@ import (
 
 // These limit the counters, of which each worker has a copy.
 const (
-	mostSharedFields    = 100 // of a group
-	mostCandidateValues = 256 // of a field in a group
+	mostSharedFields     = 100 // of a group
+	mostCandidateValues  = 256 // of a field in a group
+	mostUnrepeatedValues = 8   // those that the sample has once, as it has every id
 )
 
 // valueCounts is the second pass for what groups share. It counts in subjects: these are the groups, and after them
@@ -21,6 +22,8 @@ const (
 type valueCounts struct {
 	// causeOf has the subject that is the whole cause of a subject.
 	causeOf []int
+	// partial is about each subject.
+	partial []bool
 	fields  map[string]*countedField
 	// counters is how many there are. The first ones count the messages of each subject.
 	counters int
@@ -56,10 +59,14 @@ func (v *countedValue) counterIn(subject int) int {
 func (s *valueSample) candidates() *valueCounts {
 	c := &valueCounts{causeOf: causesOf(s.input.Groups), fields: map[string]*countedField{}}
 	c.counters = len(c.causeOf)
+	c.partial = make([]bool, len(c.causeOf))
 
 	for g := range s.groups {
 		for _, field := range s.groups[g].frequentFields() {
 			c.addField(g, field)
+		}
+		if s.groups[g].partial {
+			c.partial[g], c.partial[c.causeOf[g]] = true, true
 		}
 	}
 	s.groups = nil
@@ -115,6 +122,7 @@ func (g *groupValues) frequentFields() []sampledField {
 	}
 
 	slices.SortStableFunc(fields, func(a, b sampledField) int { return cmp.Compare(b.values[0].count, a.values[0].count) })
+	g.partial = g.partial || len(fields) > mostSharedFields
 	return fields[:min(len(fields), mostSharedFields)]
 }
 
@@ -128,7 +136,7 @@ func (c *valueCounts) addField(group int, sampled sampledField) {
 	for rank, v := range sampled.values {
 		field.distinct++
 		field.occurrences += v.count
-		if rank >= mostCandidateValues {
+		if rank >= mostCandidateValues || (v.count == 1 && rank >= mostUnrepeatedValues) {
 			continue
 		}
 

@@ -32,6 +32,8 @@ type groupValues struct {
 	// values has them by their path and key.
 	values       map[string]*sampledValue
 	bytes, limit int
+	// partial is set once a value or a field was dropped.
+	partial bool
 }
 
 type sampledValue struct {
@@ -97,6 +99,8 @@ func (s *valueSample) addValue(g *groupValues, i *query.Inspection, v *query.Ins
 
 // dropRarest frees at least a quarter of the memory. As in a Misra-Gries summary, a frequent value survives it.
 func (g *groupValues) dropRarest() {
+	g.partial = true
+
 	counts := make([]int, 0, len(g.values))
 	for _, v := range g.values {
 		counts = append(counts, v.count)

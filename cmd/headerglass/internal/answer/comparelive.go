@@ -1,11 +1,11 @@
 package answer
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -70,10 +70,27 @@ func (l *LiveComparison) explain(ctx context.Context, a *Answer) error {
 	}
 
 	for _, b := range baselines {
-		largest := slices.IndexFunc(a.groups, func(g sources.FailureGroup) bool { return g.FailedIn == b.Queue })
-		l.Notes = append(l.Notes, b.Outcome(a.groups[largest].Baseline))
+		if note := outcome(&b, baselines, a.groups); !slices.Contains(l.Notes, note) {
+			l.Notes = append(l.Notes, note)
+		}
 	}
 	return nil
+}
+
+// outcome words a copy by the largest group that was compared with it. Copies that form one baseline share a note.
+func outcome(b *sources.Baseline, all []sources.Baseline, groups []sources.FailureGroup) string {
+	g := &groups[slices.IndexFunc(groups, func(g sources.FailureGroup) bool { return slices.Contains(g.Origin.Compared, b.Queue) })]
+
+	var names []string
+	for _, other := range all {
+		if other.Copied > 0 && slices.Contains(g.Origin.Compared, other.Queue) {
+			names = append(names, strconv.Quote(other.Queue))
+		}
+	}
+	if len(names) < 2 || b.Error != "" || b.Copied == 0 || g.Baseline == 0 {
+		return b.Outcome(g.Baseline)
+	}
+	return fmt.Sprintf("Compared with %d healthy messages of %s.", g.Baseline, strings.Join(names, " and "))
 }
 
 // readAgain reads the dead letters, which by now include the arrivals that failed. It reports whether it has any.
@@ -94,12 +111,12 @@ func (l *LiveComparison) readAgain(ctx context.Context, into *replay) bool {
 	return into.encoder != nil && into.err == nil
 }
 
-// lookUpOrigins sets FailedIn of each group, by its first message.
+// lookUpOrigins sets the origin of each group, by its first message.
 func (l *LiveComparison) lookUpOrigins(ctx context.Context, a *Answer) error {
 	pending := map[query.Cause]*sources.FailureGroup{}
 	for i := range a.groups {
 		g := &a.groups[i]
-		g.FailedIn = g.Queue
+		g.Origin = sources.OriginOf(g, nil)
 		if i < mostLookedUp && g.ID != "" {
 			pending[query.Cause{ID: g.ID, Queue: g.Queue}] = g
 		}
@@ -126,7 +143,7 @@ func (l *LiveComparison) lookUpOrigins(ctx context.Context, a *Answer) error {
 
 			cause := query.Cause{ID: f.Cause, Queue: f.Queue}
 			if g := pending[cause]; g != nil {
-				g.FailedIn = cmp.Or(action.FailedIn(ctx, router, m), g.Queue)
+				g.Origin = sources.OriginOf(g, action.FailedIn(ctx, router, m))
 				delete(pending, cause)
 			}
 			return nil
@@ -137,14 +154,15 @@ func (l *LiveComparison) lookUpOrigins(ctx context.Context, a *Answer) error {
 // queuesOf returns the queues in which the largest groups failed.
 func (l *LiveComparison) queuesOf(groups []sources.FailureGroup) (queues []string) {
 	for _, g := range groups {
-		if g.FailedIn == "" || slices.Contains(queues, g.FailedIn) {
-			continue
+		for _, queue := range g.Origin.Compared {
+			if !slices.Contains(queues, queue) {
+				queues = append(queues, queue)
+			}
 		}
-		if len(queues) == mostCopied {
-			l.Notes = append(l.Notes, fmt.Sprintf("Only %d queues are copied at once. A filter on $failure.queue chooses others.", mostCopied))
-			break
-		}
-		queues = append(queues, g.FailedIn)
+	}
+	if len(queues) > mostCopied {
+		l.Notes = append(l.Notes, fmt.Sprintf("Only %d queues are copied at once. A filter on $failure.queue chooses others.", mostCopied))
+		queues = queues[:mostCopied]
 	}
 
 	if len(queues) == 0 && len(groups) > 0 {
