@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -154,14 +155,12 @@ func (s *Server) serveReadOnce(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	chosen := r.PostForm["queue"]
 	audit := &gate.Of(r.Context()).Entry
 	audit.Event = access.EventSource
 	audit.Step = "search"
-	audit.Source = strings.Join(chosen, " ")
 
 	respond.PauseWithoutMessages(r.Context())
-	if err := s.readOnce(r.Context(), chosen); err != nil {
+	if err := s.readOnce(r.Context(), r.PostForm["queue"]); err != nil {
 		return s.unopenedPage(w, r, err)
 	}
 	awaitBriefly(r.Context(), func() bool { return !s.sources.View().Status().Loading() })
@@ -183,9 +182,17 @@ func (s *Server) readOnce(ctx context.Context, chosen []string) error {
 	if err != nil {
 		return err
 	}
-	return s.cfg.Overview.ReadOnce(ctx, slices.DeleteFunc(waiting, func(q source.DeadLetterQueue) bool {
-		return !slices.Contains(chosen, queues.ChoiceValue(q))
-	}))
+
+	var listed []source.DeadLetterQueue
+	var names []string
+	for _, q := range waiting {
+		if slices.Contains(chosen, queues.ChoiceValue(q)) {
+			listed = append(listed, q)
+			names = append(names, q.Name)
+		}
+	}
+	gate.Of(ctx).Entry.Source = strings.Join(names, ", ")
+	return s.cfg.Overview.ReadOnce(ctx, listed)
 }
 
 // messageSearch returns the URL that searches all queues for a text.
@@ -194,5 +201,5 @@ func (s *Server) messageSearch(text string) string {
 	if s.primaryName() != "" {
 		links.Scope = address.BesidePrimary
 	}
-	return links.ReadAs(text, address.TypedAny)
+	return links.Listing() + "?" + url.Values{"q": {text}, "typed": {address.TypedAny}}.Encode()
 }

@@ -90,7 +90,7 @@ func TestNodeCompatSearchReadsOnlyQueuesThatNeedNoConsent(t *testing.T) {
 		if strings.Contains(list, "data-reload") {
 			return 0
 		}
-		return strings.Count(list, "<tr data-seq=") + strings.Count(list, `" data-seq=`)
+		return strings.Count(list, " data-seq=")
 	}, 2)
 	for _, text := range []string{"late</bdi></a> (in use)", "late.dlq</bdi></a> (in use)"} {
 		if !strings.Contains(list, text) {
@@ -134,13 +134,22 @@ func TestNodeOrderIsFoundInQueuesThatWereNotOpen(t *testing.T) {
 	user.open("/queues")
 	user.reads("#other-queues tbody tr", "emails")
 	user.audit("queues-sorted")
+
+	// The pointer rests on a figure, beside any link, while the last queue becomes the fullest.
+	do(t, user.ctx, "point at a row", browsertest.PointAtElement(`document.querySelector("#other-queues tbody td:last-child")`))
+	a.put("", "w3", 30, 40, ofOrder)
+	depths["w3"] += 10
+	user.reads("#other-queues tbody tr:nth-child(7) td:last-child", "13")
+	user.pointAt(1, 300)
+	user.reads("#other-queues tbody tr", "w3")
+
 	user.hitAmong("#other-queues a", "Queue")
 	user.reads("#other-queues tbody tr", "busy")
 	user.awaitTrue("the heading keeps the focus", `document.activeElement.id === "other-queues-name"`)
 
 	for _, queue := range []string{"w0", "w1", "w2", "w3"} {
 		user.click(queue)
-		user.awaitRows(3)
+		user.awaitRows(depths[queue])
 		user.click("Queues")
 	}
 	do(t, user.ctx, "search", browsertest.Click("#q"), browsertest.SendKeys("#q", "ORD-1042"+kb.Enter))

@@ -17,7 +17,8 @@ type Queue struct {
 	Taken     float64
 	Consumers int
 	// Polled is set if a client has lately asked for messages with basic.get, other than to look at them.
-	Polled bool
+	// Fetched is set if one has ever got a message so.
+	Polled, Fetched bool
 	// FirstSent is the timestamp of the message at its head. It is zero where the broker does not tell one.
 	FirstSent time.Time
 	Policy    string

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
@@ -39,8 +38,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 	}
 	// The statistics would show a queue that has just been filled as empty. Asking each queue is quick if they are few.
 	const askedDirectly = 1000
-	few := len(listed.Items) <= askedDirectly
-	l.addTotals(ctx, &listed, few, query, path...)
+	l.addTotals(ctx, &listed, len(listed.Items) <= askedDirectly, query, path...)
 	byVHost := map[string][]management.Queue{}
 	for _, q := range listed.Items {
 		vhost := cmp.Or(q.VHost, l.vhost)
@@ -61,36 +59,10 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 		}
 		slices.SortFunc(host.Queues, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
 		host.Wiring = l.wiring(ctx, name, management.Listing{Queues: byVHost[name], Policies: policies})
-		if few {
-			l.findSlowPollers(ctx, &host, byVHost[name])
-		}
 		l.addObstacles(&host, byVHost[name], policies)
 		hosts = append(hosts, host)
 	}
 	return hosts, nil
-}
-
-// findSlowPollers keeps a worker that polls every few seconds from seeming absent in between: the rates of a list cover
-// only five seconds. It asks only about queues that seem to lack a worker and have answered a get before.
-func (l *Lister) findSlowPollers(ctx context.Context, host *deadletters.VHost, listed []management.Queue) {
-	fetched := map[string]bool{}
-	for _, q := range listed {
-		fetched[q.Name] = q.Stats.Gets+q.Stats.NoAckGets > 0
-	}
-
-	suspects := map[string]*source.Queue{}
-	for i, q := range host.Queues {
-		if fetched[q.Name] && q.LacksWorker() && !host.HoldsDeadLetters(q) {
-			suspects[q.Name] = &host.Queues[i]
-		}
-	}
-
-	for _, stats := range l.api().ListStats(ctx, host.Name, slices.Sorted(maps.Keys(suspects))) {
-		if q := suspects[stats.Name]; q != nil {
-			minute := statisticsOf(stats)
-			q.Polled = minute.EmptyGets > 0 || (minute.RecentAck && minute.GetIntervals > 0)
-		}
-	}
 }
 
 // readable leaves out the virtual hosts that an administrator sees but may not read. Only an administrator can list
@@ -118,7 +90,7 @@ func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadL
 		err = cmp.Or(err, host.Incomplete)
 	}
 	slices.SortStableFunc(all.Queues, func(a, b source.DeadLetterQueue) int { return cmp.Compare(b.Depth(), a.Depth()) })
-	l.addDepths(ctx, all.Queues)
+	l.addSamples(ctx, &all)
 	l.addReadCosts(ctx, all.Queues)
 	if len(hosts) > 0 {
 		all.Cluster = l.clusterName(ctx)
@@ -133,45 +105,6 @@ func (l *Lister) clusterName(ctx context.Context) string {
 	return cluster.Name
 }
 
-// addDepths asks for the last hour of the fullest queues. A list with samples costs the broker much more than one
-// without, so each request names its queues.
-func (l *Lister) addDepths(ctx context.Context, queues []source.DeadLetterQueue) {
-	const most, longestPattern = 100, 750 // RabbitMQ 4.3 refuses a pattern over 1,024 bytes, and one more name is added
-	type request struct {
-		pattern string
-		queues  map[string]*source.DeadLetterQueue
-	}
-	requests := map[string][]*request{}
-	for i := range queues[:min(len(queues), most)] {
-		q := &queues[i]
-		if q.Depth() == 0 {
-			break
-		}
-		list := requests[q.VHost]
-		if len(list) == 0 || len(list[len(list)-1].pattern) > longestPattern {
-			list = append(list, &request{queues: map[string]*source.DeadLetterQueue{}})
-		}
-		last := list[len(list)-1]
-		last.pattern = last.pattern + "|" + regexp.QuoteMeta(q.Name)
-		last.queues[q.Name] = q
-		requests[q.VHost] = list
-	}
-	var asking sync.WaitGroup
-	for vhost, list := range requests {
-		asking.Go(func() {
-			for _, r := range list {
-				l.askDepths(ctx, vhost, "^("+r.pattern[1:]+")$", r.queues)
-			}
-		})
-	}
-	uptime := l.shortestUptime(ctx)
-	asking.Wait()
-
-	for i := range queues {
-		queues[i].Depths = deadletters.WithoutPadding(queues[i].Depths, uptime)
-	}
-}
-
 // shortestUptime returns 0 if it is unknown, as it is to a user without the tag monitoring.
 func (l *Lister) shortestUptime(ctx context.Context) (shortest time.Duration) {
 	var nodes []struct{ Uptime int64 }
@@ -183,28 +116,6 @@ func (l *Lister) shortestUptime(ctx context.Context) (shortest time.Duration) {
 		}
 	}
 	return shortest
-}
-
-func (l *Lister) askDepths(ctx context.Context, vhost, pattern string, queues map[string]*source.DeadLetterQueue) {
-	var page struct {
-		Items []struct {
-			Name    string
-			Details struct{ Samples []struct{ Sample int64 } } `json:"messages_details"`
-		}
-	}
-	query := url.Values{
-		"page": {"1"}, "page_size": {"500"}, "name": {pattern}, "use_regex": {"true"},
-		"columns": {"name,messages_details"}, "lengths_age": {"3600"}, "lengths_incr": {"60"},
-	}
-	_ = l.api().Get(ctx, query, &page, "the queues", "queues", vhost) // a broker without statistics has no samples
-	for _, listed := range page.Items {
-		if q := queues[listed.Name]; q != nil && len(listed.Details.Samples) > 0 {
-			for _, s := range slices.Backward(listed.Details.Samples) { // the API has the newest first
-				q.Depths = append(q.Depths, s.Sample)
-			}
-			q.Depths = append(q.Depths, q.Depth())
-		}
-	}
 }
 
 // addReadCosts says which queues count a read as a delivery, which depends on the broker's version.

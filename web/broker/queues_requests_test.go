@@ -48,7 +48,7 @@ func listedBroker(t *testing.T, queues int) (*Lister, *atomic.Int64) {
 }
 
 func TestListOf5000QueuesTakesAFixedNumberOfRequests(t *testing.T) {
-	// The queues, two kinds of policies, exchanges, bindings, the version, the nodes and the cluster's name.
+	// The queues, two kinds of policies, exchanges, bindings, the version, the samples and the cluster's name.
 	const want = 8
 
 	lister, requests := listedBroker(t, 5000)
@@ -63,10 +63,10 @@ func TestListOf5000QueuesTakesAFixedNumberOfRequests(t *testing.T) {
 }
 
 func TestWorkerBetweenTwoPollsIsNotMissing(t *testing.T) {
-	lister, _ := listedBroker(t, 1)
+	lister, _ := listedBroker(t, 2000)
 	all, err := lister.DeadLetters(t.Context(), false)
 	must(t, err)
-	if q := all.Rest[0]; !q.Polled || q.LacksWorker() {
+	if q := all.Rest[0]; !q.Polled || q.LacksWorker() || q.Obstacle.Reason != "polled" {
 		t.Errorf("got %+v, want a polled queue", q)
 	}
 }

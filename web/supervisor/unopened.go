@@ -2,7 +2,6 @@ package supervisor
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -184,14 +183,13 @@ func (p *picker) ReadOnce(ctx context.Context, chosen []source.DeadLetterQueue) 
 	}
 	p.check(ctx, chosen)
 
-	var failures []error
-	for i := range chosen {
-		if q := &chosen[i]; q.Obstacle.Reason == "" {
-			failures = append(failures, p.startOnce(q))
+	for _, q := range chosen {
+		if q.Obstacle.Reason != "" {
+			continue
 		}
-	}
-	if i := slices.IndexFunc(failures, func(err error) bool { return err != nil }); i >= 0 {
-		return errors.New("not every queue was read: " + failures[i].Error())
+		if err := p.startOnce(&q); err != nil {
+			return fmt.Errorf("%q and the queues after it were not read: %w", q.Name, err)
+		}
 	}
 	return ctx.Err()
 }

@@ -602,6 +602,11 @@ const acting = [
     holds: (_, now, { label }) => !$$("#opened button").some((button) => button.ariaLabel === label),
   },
   {
+    name: "search for messages", selector: "#search-messages", changes: ["queue", "filter"],
+    does: "the search in all queues",
+    holds: (_, now) => now.page === "list" && now.filter && now.queue === "",
+  },
+  {
     name: "find a queue", selector: "form.q:not(#filter) *", sample: () => "orde",
     does: "only the queues with that text",
     holds: (_, now, { typed }) => $$("main .cause").length && $$("main .cause").every((queue) => textOf(queue).includes(typed)),

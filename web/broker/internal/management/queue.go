@@ -222,6 +222,7 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil, RatesUnknown: q.Consumers == nil,
 		PolicyUnknown: possible == nil,
 		Polled:        q.isPolled(),
+		Fetched:       q.Stats.Gets+q.Stats.NoAckGets > 0,
 	}
 	if q.Ready != nil {
 		listed.Ready = *q.Ready

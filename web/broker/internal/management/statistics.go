@@ -146,15 +146,6 @@ func (s *Snapshot) lacksStatistics(names []string, previous *Snapshot) bool {
 }
 
 func (s *Snapshot) listStats(ctx context.Context, api *Client, names []string) {
-	for _, stats := range api.ListStats(ctx, api.Dialer.VHost(), names) {
-		if s.queues[stats.Name] != nil {
-			s.queues[stats.Name].stats = stats
-		}
-	}
-}
-
-// ListStats returns the last minute of many queues, without their Details. It leaves out those whose request fails.
-func (m *Client) ListStats(ctx context.Context, vhost string, names []string) (all []*Stats) {
 	const longestPattern, pageSize = 750, 500 // RabbitMQ 4.3 refuses a pattern over 1,024 bytes, and one more name is added
 
 	for len(names) > 0 {
@@ -170,10 +161,13 @@ func (m *Client) ListStats(ctx context.Context, vhost string, names []string) (a
 			"columns": {"name,type,consumers,messages_unacknowledged,message_stats"},
 		})
 		var page struct{ Items []*Stats }
-		_ = m.Get(ctx, query, &page, "the queues", "queues", vhost) // the caller sees which are missing
-		all = append(all, page.Items...)
+		_ = api.Get(ctx, query, &page, "the queues", "queues", api.Dialer.VHost()) // they are then asked for one by one
+		for _, stats := range page.Items {
+			if stats != nil && s.queues[stats.Name] != nil {
+				s.queues[stats.Name].stats = stats
+			}
+		}
 	}
-	return slices.DeleteFunc(all, func(stats *Stats) bool { return stats == nil })
 }
 
 // addDetails names the consumers, which a list leaves out. It asks when their number has changed, and once a minute.
