@@ -20,13 +20,18 @@ const resultEvery = 5 * time.Second
 
 // returnsOf returns nil unless the job is a redrive that has sent something.
 func (s *Server) returnsOf(ctx context.Context, j *action.Job) (*action.Returns, error) {
-	if j.Stage != action.Ended { // it may have ended since
+	if j.Stage != action.Ended || j.Verb != action.Redrive || j.Report.Done == 0 {
 		return nil, nil //nolint:nilnil // most jobs have none
 	}
-	return s.cfg.Actions.Returns(ctx, j.ID, func(name string) (sources.View, bool) {
+
+	open := func(name string) (sources.View, bool) {
 		req, err := s.params.SelectSource(name, address.State{})
 		return req.View, err == nil
-	})
+	}
+	if err := acting.AwaitCount(ctx, j, open); err != nil {
+		return nil, err
+	}
+	return s.cfg.Actions.Returns(ctx, j.ID, open)
 }
 
 // addResult adds to the page of an ended job what has become of its messages, and what its summary needs.
@@ -53,6 +58,13 @@ func (s *Server) addResult(r *http.Request, req *params.Request, j *action.Job, 
 		CameBack: found.CameBack, Doubtful: found.Doubtful, Unread: found.Unread, Incomplete: found.Incomplete,
 		Others: found.Others, LookedAt: found.LookedAt, Elsewhere: found.Elsewhere, Dropped: found.Dropped,
 	}
+	for _, q := range found.Queues {
+		if status := q.View.Status(); status.Refreshable() && (status.Unseen().Any() || status.Resumable) {
+			automatic := found.CameBack < j.Report.Done && len(p.Holds) == 0 && acting.MayReread(r.Context(), q.View, time.Now())
+			p.Returns.Stale = append(p.Returns.Stale, actions.StaleQueue{Source: q.Source, Status: status, Automatic: automatic})
+		}
+	}
+	p.AfterReading = p.Selection.Job(j.ID)
 	p.Report = slices.DeleteFunc(slices.Clone(p.Report), func(line string) bool { return slices.Contains(j.Routine, line) })
 	return s.linkReturns(r.Context(), req, found, p.Returns)
 }

@@ -185,9 +185,6 @@ func (s *Server) serveActionList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return actionError(err)
 	}
-	if err := respond.Resume(r.Context()); err != nil {
-		return err
-	}
 	returns, err := s.returnsOf(r.Context(), &j)
 	if err != nil {
 		return err

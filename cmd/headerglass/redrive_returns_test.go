@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"net/url"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -49,16 +48,13 @@ func parkAsSpring(m *amqp.Publishing) {
 func TestNodeCompatARedriveSaysWhatCameBack(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
-		for name, tt := range map[string]struct{ flags, more string }{
-			"by filter":     {"-q|i < 20", "5"},
-			"up to a limit": {"--all|--limit|20", "5"},
-		} {
+		for name, selection := range map[string]string{"by filter": "-q|i < 20", "up to a limit": "--all|--limit|20"} {
 			t.Run(kind+" "+name, func(t *testing.T) {
 				t.Parallel()
 				a := startActing(t, sharedNode.Node(t))
 				a.deadLetters(24, amqp.Table{"x-queue-type": kind})
 
-				code, said := a.disturbAfter(11, "orders", "redrive", "--queue|dlq|--rate|200|"+tt.flags, func() {
+				code, said := a.disturbAfter(11, "orders", "redrive", "--queue|dlq|--rate|200|"+selection, func() {
 					before := a.waitingIn(t, "dlq")
 					a.put("", "dlq", 100, 102, parkAsSpring)
 					a.untilWaiting(t, "dlq", before+2)
@@ -149,7 +145,6 @@ func TestNodeCompatEqualMessagesAreNotTakenForReturns(t *testing.T) {
 			a := startActing(t, sharedNode.Node(t))
 			a.deadLetters(0, amqp.Table{"x-queue-type": kind})
 			equal := func(m *amqp.Publishing) { *m = amqp.Publishing{Body: []byte("same")} }
-			a.put("", "orders", 0, 0)
 			noError(t, a.ch.QueueUnbind("audit", "#", "shop", nil))
 			a.put("shop", "order.placed", 0, 10, equal)
 			a.take("orders", 10, true)
@@ -174,10 +169,69 @@ func TestNodeCompatEqualMessagesAreNotTakenForReturns(t *testing.T) {
 			a.untilWaiting(t, "dlq", 12)
 			eventual(t, "the restored messages are counted", func() bool {
 				got := getJSON[struct{ Actions []struct{ Returns returnFigures } }](t, w.site+"/api/actions?id="+second).Actions[0].Returns
-				t.Logf("%+v", got)
 				return got.CameBack+got.Doubtful == 0 && got.Remaining == 12
 			})
-			a.act(exitOK, "move", "--queue|dlq|--all|--to|audit", strconv.Itoa(12)+" messages moved.")
+			a.act(exitOK, "move", "--queue|dlq|--all|--to|audit", "12 messages moved.")
+		})
+	}
+}
+
+// With --dead-letters, a queue is read once, and then only on request.
+func TestNodeCompatAResultRereadsOnlyWhereThatIsFree(t *testing.T) {
+	testtier.Exhaustive(t)
+	for _, kind := range []string{"classic", "quorum"} {
+		t.Run(kind, func(t *testing.T) {
+			a := startActing(t, sharedNode.Node(t))
+			a.deadLetters(10, amqp.Table{"x-queue-type": kind})
+			flags := []string{"--amqp", a.url, "--management", a.management, "--dead-letters"}
+			costly := kind == "quorum" && !a.node.AtLeast(4, 3)
+			if costly {
+				flags = append(flags, "--accept", "redelivery-count")
+			}
+			w, end := a.follow(flags...)
+			defer end()
+			awaitRead(t, w.site, 10)
+			user := visit(t, w.site)
+			defer user.leave()
+
+			user.open("/actions?id=" + w.redrive("i < 8", ""))
+			user.hasSent("8")
+			a.failAgain(2, 4)
+			if costly {
+				user.reads("#doubts", "The arrivals may be redriven messages that came back.")
+				user.awaitTrue("the page does not read by itself", `!document.querySelector("[data-automatic]")`)
+				user.audit("result-in-doubt")
+				user.click("Refresh (uses a delivery)")
+			}
+			user.reads("h1", "Redrive: 2 of 8 came back")
+			user.hasFigure("#remaining", "2")
+			a.act(exitOK, "move", "--queue|dlq|--all|--to|audit", "4 messages moved.")
+			a.expect("audit", "8 9 0 1")
+		})
+	}
+}
+
+func TestNodeCompatLookingKeepsTheOrderOfALongQueue(t *testing.T) {
+	testtier.Exhaustive(t)
+	t.Parallel()
+	const all, sent = 2000, 1000
+	for _, kind := range []string{"classic", "quorum"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			a.deadLetters(all, amqp.Table{"x-queue-type": kind})
+
+			code, said := a.disturbAfter(11, "orders", "redrive", "--queue|dlq|-q|i % 2 = 0", func() { a.failAgain(3, 3) })
+			want := map[string]string{"classic": "So far, 3 of the 1000 redriven messages came back.\n", "quorum": "The arrivals may be"}[kind]
+			if code != exitOK || !strings.Contains(said, want) {
+				t.Errorf("exit code %d, want 0 and %q:\n%s", code, want, said)
+			}
+
+			var stayed []string
+			for i := range all - sent {
+				stayed = append(stayed, fmt.Sprint(2*i+1))
+			}
+			a.expect("dlq", strings.Join(stayed, " ")+" 0 2 4")
 		})
 	}
 }

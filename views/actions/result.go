@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
 )
@@ -26,6 +27,15 @@ type Returns struct {
 	// Elsewhere names other queues that a second failure goes to, and Dropped says that one would reach none.
 	Elsewhere []string
 	Dropped   bool
+	Stale     []StaleQueue
+}
+
+// StaleQueue is one that has changed, and is read again only on request.
+type StaleQueue struct {
+	Source string
+	Status source.Status
+	// Automatic says that the page makes the request by itself, since it harms nobody.
+	Automatic bool
 }
 
 // ReturnCause is why some messages of a redrive came back.
@@ -128,7 +138,7 @@ func (j *Job) unknownArrivals() (lines []string) {
 	case r.LookedAt.IsZero():
 		lines = append(lines, "The page is not looking at "+j.queue()+". Open it to see what has come back.")
 	case r.Incomplete:
-		lines = append(lines, "The page may have missed arrivals in "+j.queue()+". Its status says why.")
+		lines = append(lines, "The page may have missed arrivals in "+j.queue()+". The status above its messages says why.")
 	}
 	return lines
 }

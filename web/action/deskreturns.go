@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -156,7 +157,7 @@ func (l *returnLook) at(ctx context.Context, queues []QueueReturns) (*Returns, e
 		if err := l.readNew(ctx, q); err != nil {
 			return r, err
 		}
-		if err := r.addQueue(ctx, q); err != nil {
+		if err := r.addQueue(ctx, q, l.sent.counts[q.Source]); err != nil {
 			return r, err
 		}
 	}
@@ -235,7 +236,7 @@ func (l *returnLook) meetsStayer(m archive.Message) bool {
 }
 
 // addQueue adds the other messages of a queue, and what is unknown about it.
-func (r *Returns) addQueue(ctx context.Context, q *QueueReturns) (err error) {
+func (r *Returns) addQueue(ctx context.Context, q *QueueReturns, atEnd queueCount) (err error) {
 	s := q.View.Status()
 	if len(q.Seqs) > 0 && s.Left > 0 {
 		err = eachFrom(ctx, q.View, q.Seqs[0], "$left = true", func(m archive.Message) {
@@ -245,28 +246,41 @@ func (r *Returns) addQueue(ctx context.Context, q *QueueReturns) (err error) {
 		})
 	}
 
-	u := s.Unseen()
-	unread := u.Queued + u.HeldElsewhere + u.Change.Added
-	r.Unread += asInt(unread)
-	r.Others += max(asInt(depthOf(&s))-(len(q.Seqs)-q.Left), 0)
+	depth, unread := contentOf(&s, atEnd)
+	r.Unread += unread
+	r.Others += max(depth-(len(q.Seqs)-q.Left), 0)
+	r.Incomplete = r.Incomplete || mayHaveMissed(&s)
 
-	counted := source.Unseen{Queued: u.Queued, Depth: u.Depth, HeldElsewhere: u.HeldElsewhere, Scanning: u.Scanning}
-	counted.Change = source.Change{Added: u.Change.Added, Removed: u.Change.Removed}
-	r.Incomplete = r.Incomplete || u != counted || s.Error != ""
-
-	if r.LookedAt.IsZero() || s.ObservedAt.Before(r.LookedAt) {
-		r.LookedAt = s.ObservedAt
+	lookedAt := cmp.Or(s.ObservedAt, s.Pass.At, s.Since)
+	if r.LookedAt.IsZero() || lookedAt.Before(r.LookedAt) {
+		r.LookedAt = lookedAt
 	}
 	return err
 }
 
-// depthOf prefers the stored messages where they are all, since the broker's count lags behind a copied arrival.
-func depthOf(s *source.Status) uint64 {
-	inUse := s.Following != nil && s.Following.InUse != ""
-	if inUse || s.Unseen().Any() {
-		return s.Ready + s.Held + s.HeldElsewhere
+// contentOf returns how many messages the queue of a source has, and how many of those are not stored.
+func contentOf(s *source.Status, atEnd queueCount) (depth, unread int) {
+	stored := max(asInt(s.Kept.Messages)-asInt(s.Left), 0)
+	counted := asInt(s.Ready + s.Held + s.HeldElsewhere)
+	if s.ObservedAt.Before(atEnd.at) {
+		counted = atEnd.ready
 	}
-	return s.Kept.Messages - min(s.Left, s.Kept.Messages)
+
+	// The stored messages can be too many, where some have left unnoticed. Otherwise it is the count that lags.
+	u := s.Unseen()
+	depth = max(counted, stored)
+	if (s.Following != nil && s.Following.InUse != "") || u.Change.Removed > 0 || u.Change.Replaced {
+		depth = counted
+	}
+	return depth, max(asInt(u.Queued+u.HeldElsewhere+u.Change.Added), depth-stored)
+}
+
+// mayHaveMissed reports whether a source may lack arrivals that it cannot count.
+func mayHaveMissed(s *source.Status) bool {
+	u := s.Unseen()
+	counted := source.Unseen{Queued: u.Queued, Depth: u.Depth, HeldElsewhere: u.HeldElsewhere, Scanning: u.Scanning}
+	counted.Change = source.Change{Added: u.Change.Added, Removed: u.Change.Removed}
+	return u != counted || s.Error != "" || s.Resumable
 }
 
 func asInt(count uint64) int { return int(count) } // #nosec G115 -- a number of messages

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/capability"
@@ -132,6 +133,9 @@ func (q *queueRun) release(ctx context.Context, err error) error {
 	q.outcome.Recounts = count.addTo(q.outcome.Recounts)
 	q.unaccounted = q.unaccounted || !count.accounted
 	q.noteDrops(h, count.accounted)
+	if q.sent != nil && count.accounted {
+		q.sent.counts[q.part.Name] = queueCount{int(count.ready), time.Now()}
+	}
 
 	if miscounted != nil && (err == nil || stopped(err)) {
 		return miscounted

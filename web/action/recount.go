@@ -36,6 +36,7 @@ type recount struct {
 	lines []string
 	// accounted says that the queue was counted, and has every message that was requeued.
 	accounted bool
+	ready     int64 // at that count
 }
 
 // found reports whether the preflight check knew a risk to apply.
@@ -97,6 +98,7 @@ func (c *recount) run(ctx context.Context) error {
 		say("%s", difference(c.queue, now.Ready, want))
 	}
 	c.accounted = true
+	c.ready = now.Ready
 	return nil
 }
 

@@ -30,11 +30,20 @@ type sentRecord struct {
 	// stayed counts the messages that a page's plan has read and not sent, by their checksums. It is nil for a command.
 	stayed map[uint64]int32
 
+	// counts has the last count of each queue, by the name of its part.
+	counts map[string]queueCount
+
 	shadow sources.Batch
+}
+
+type queueCount struct {
+	ready int
+	at    time.Time
 }
 
 func newSentRecord(r *Request) *sentRecord {
 	s := &sentRecord{shadow: sources.Batch{BodyLimit: r.listRules.bodyLimit, Redact: r.listRules.redaction}}
+	s.counts = map[string]queueCount{}
 	if r.onPage {
 		s.stayed = map[uint64]int32{}
 	}

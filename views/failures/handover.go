@@ -1,0 +1,60 @@
+package failures
+
+import (
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/shell"
+)
+
+// handover is what Copy summary copies. Like the page, it is about the whole cause, and is made from stored messages,
+// which have no redacted value. It leaves out the list's filter, in which a user may have typed one.
+func (p *CausePage) handover(f *shell.Frame) []string {
+	const longestTitle = 300
+
+	h := p.heading(f)
+	if f.Broker.Sources <= 1 && f.Broker.Name != "" {
+		h.Note += " · in " + f.Broker.Name
+	}
+	lines := []string{string(kit.Clip([]byte(h.Title), longestTitle)), h.Note, lead(p, newClock(f)).String()}
+	if f.Broker.Unseen().Any() {
+		lines = append(lines, "Not every message was read, so there may be more.")
+	}
+
+	var shared []string
+	for _, v := range p.Shared.Leading() {
+		shared = append(shared, p.sharedPhrase(&v))
+	}
+	if len(shared) > 0 {
+		lines = append(lines, "In common: "+strings.Join(shared, "; "))
+	}
+	return append(lines, "Filter: "+query.KindValue{Text: p.ID, Set: true}.Filter("$failure.cause"))
+}
+
+func (p *CausePage) sharedPhrase(v *query.SharedValue) string {
+	const longestValue = 120
+
+	share := percent(v.Count, p.Count)
+	if p.Shared.Others > 0 {
+		share += ", other failures " + percent(v.OtherCount, p.Shared.Others)
+	}
+	return v.Path + " " + string(kit.Clip([]byte(v.Says()), longestValue)) + " (" + share + ")"
+}
+
+// handoverLink is the page of the cause, without what its list was narrowed to.
+func (p *CausePage) handoverLink(f *shell.Frame) string {
+	links := f.Links
+	links.State = address.State{Zone: links.State.Zone, Dialect: links.State.Dialect, Left: links.State.Left || p.Gone}
+	return links.Cause(p.ID)
+}
+
+// String returns the text without its marks.
+func (s sentence) String() string {
+	var text strings.Builder
+	for _, p := range s {
+		text.Write(kit.Clip([]byte(p.text), 200))
+	}
+	return text.String()
+}
