@@ -52,7 +52,9 @@ type walkedProperty struct {
 // walkedField caches the path of a header, or of a field of a table.
 type walkedField struct {
 	// prefix is the path as the start of a longer one.
-	path, prefix string
+	name, path, prefix string
+	// first is the first field inside it, and next the one after it, as last seen. That spares most lookups.
+	first, next *walkedField
 	// lastMessage finds a repeated name, of which a filter sees only the first.
 	lastMessage uint64
 	inside      map[string]*walkedField
@@ -66,7 +68,7 @@ func (i *Inspection) Values(visit func(*InspectedValue)) {
 	w.visit = visit
 	w.messages++
 	if w.fields > mostWalkedFields {
-		w.headers.inside = nil
+		w.headers = walkedField{}
 		w.fields = 0
 	}
 
@@ -120,8 +122,14 @@ func (w *valueWalker) showProperties() {
 }
 
 func (w *valueWalker) showTable(scan fieldtable.Scanner, parent *walkedField, depth int) {
+	expected := &parent.first
 	for scan.Next() {
-		field := w.fieldOf(parent, scan.Name())
+		if *expected == nil || (*expected).name != string(scan.Name()) {
+			*expected = w.fieldOf(parent, scan.Name())
+		}
+		field := *expected
+		expected = &field.next
+
 		if field.lastMessage == w.messages || len(field.path) > longestWalkedPath {
 			continue
 		}
@@ -147,19 +155,19 @@ func (w *valueWalker) fieldOf(parent *walkedField, name []byte) *walkedField {
 		return field
 	}
 
-	field := new(walkedField)
+	field := &walkedField{name: string(name)}
 	if parent == &w.headers {
-		field.path = string(appendName(nil, string(name)))
-		field.prefix = string(appendQuoted(nil, string(name))) // a dot in a bare name is a part of the name
+		field.path = string(appendName(nil, field.name))
+		field.prefix = string(appendQuoted(nil, field.name)) // a dot in a bare name is a part of the name
 	} else {
-		field.path = string(steps{{string(name), byName}}.append([]byte(parent.prefix)))
+		field.path = string(steps{{field.name, byName}}.append([]byte(parent.prefix)))
 		field.prefix = field.path
 	}
 
 	if parent.inside == nil {
 		parent.inside = map[string]*walkedField{}
 	}
-	parent.inside[string(name)] = field
+	parent.inside[field.name] = field
 	w.fields++
 	return field
 }
@@ -201,6 +209,8 @@ func (w *valueWalker) show(path string, kind fieldtable.Kind, d *datum) {
 	}
 
 	key = append(key, text...)
-	w.current = InspectedValue{Path: path, Key: key, Kind: kind}
+	w.current.Path = path
+	w.current.Key = key
+	w.current.Kind = kind
 	w.visit(&w.current)
 }

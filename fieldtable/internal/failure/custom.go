@@ -100,7 +100,9 @@ func (c *record) hasError() bool {
 // readCustom reads a failure by the words of its names, and returns the convention or "".
 func (r *Reader) readCustom() string {
 	var headers record
-	r.collectTable(&headers, r.table, scope{})
+	if !r.ordinary.coversAll(r.table) {
+		r.collectTable(&headers, r.table, scope{})
+	}
 	repeatsBroker := r.failure.Reason != nil && bytes.Equal(headers.entries[roleMessage].text, r.failure.Reason)
 	inHeaders := headers.hasError() && !repeatsBroker
 

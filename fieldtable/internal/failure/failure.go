@@ -113,6 +113,7 @@ type Reader struct {
 	zone *time.Location // the latest that a message has named
 
 	search    wordSearch
+	ordinary  ordinaryNames
 	truncated bool
 }
 

@@ -171,6 +171,12 @@ type valueCounter struct {
 	timesOf []query.TimesOf
 	// subjects are those of the current message.
 	subjects []int
+	// recent has the fields of the previous message by position, since most messages have the same.
+	recent [64]struct {
+		path  string
+		field *countedField
+	}
+	position int
 }
 
 func (c *valueCounts) newCounter() *valueCounter {
@@ -221,12 +227,19 @@ func (w *valueCounter) beside(other func(*query.Inspection)) func(*query.Inspect
 			w.counts[subject]++
 			w.timesOf[subject] |= i.TimeOf()
 		}
+		w.position = 0
 		i.Values(count)
 	}
 }
 
 func (w *valueCounter) countValue(v *query.InspectedValue) {
-	field := w.of.fields[v.Path]
+	recent := &w.recent[w.position%len(w.recent)]
+	w.position++
+	if recent.path != v.Path {
+		recent.path, recent.field = v.Path, w.of.fields[v.Path]
+	}
+
+	field := recent.field
 	if field == nil {
 		return
 	}
