@@ -22,13 +22,14 @@ func (s *Server) liveComparison(v sources.View, g *sources.FailureGroup) failure
 }
 
 // largestGroup returns the messages of the request's cause in the queue in which most of them failed.
-func (s *Server) largestGroup(r *http.Request) (params.Request, *sources.FailureGroup, error) {
+// It describes the cause in p.
+func (s *Server) largestGroup(r *http.Request, p *failures.CausePage) (params.Request, *sources.FailureGroup, error) {
 	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return req, nil, err
 	}
 
-	g, err := findCause(r.Context(), req, &failures.CausePage{})
+	g, err := findCause(r.Context(), req, p)
 	if err == nil && g == nil {
 		err = params.Invalid("cause", "No stored message has this cause. "+query.MissingCauseHint)
 	}
@@ -44,7 +45,7 @@ func (s *Server) serveLiveComparison(w http.ResponseWriter, r *http.Request) err
 	if !s.isToken(r.PostFormValue("token")) {
 		return errToken
 	}
-	req, g, err := s.largestGroup(r)
+	req, g, err := s.largestGroup(r, &failures.CausePage{})
 	if err != nil {
 		return err
 	}
@@ -67,7 +68,8 @@ func (s *Server) serveLiveComparison(w http.ResponseWriter, r *http.Request) err
 
 // serveSimilar compares the latest message of a cause with the healthy message that is most like it.
 func (s *Server) serveSimilar(w http.ResponseWriter, r *http.Request) error {
-	req, g, err := s.largestGroup(r)
+	var cause failures.CausePage
+	req, g, err := s.largestGroup(r, &cause)
 	if err != nil {
 		return err
 	}
@@ -86,5 +88,17 @@ func (s *Server) serveSimilar(w http.ResponseWriter, r *http.Request) error {
 	page := s.frame(&req)
 	page.Title = "Compare"
 	pair := compare.Build([]facts.Message{s.factsOf(req.View, failed), s.factsOf(req.View, healthy)}, req.DialectOf(failed), page.Links)
-	return s.render(w, r, http.StatusOK, compare.BesideHealthy(page, pair, wayBack(r.Context(), &req, &page)))
+	return s.render(w, r, http.StatusOK, compare.BesideHealthy(page, pair, fieldsOf(&cause), wayBack(r.Context(), &req, &page)))
+}
+
+func fieldsOf(cause *failures.CausePage) (fields compare.CauseFields) {
+	for _, e := range cause.Explanations {
+		for _, clause := range e.Clauses {
+			fields.Explained = append(fields.Explained, clause.Path)
+		}
+	}
+	for _, v := range cause.Shared.With(query.FoldedIncidental) {
+		fields.Incidental = append(fields.Incidental, v.Path)
+	}
+	return fields
 }

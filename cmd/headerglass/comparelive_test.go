@@ -79,8 +79,8 @@ func TestNodeCompatCompareWithLiveTraffic(t *testing.T) {
 	user.audit("compared")
 
 	user.click("Beside a healthy message")
-	user.reads(".diff .v0", "EUR")
-	if changed := eval[string](t, user.ctx, `document.querySelector(".diff .v0").innerText`); strings.Contains(changed, "tenant") || strings.Contains(changed, "items") {
+	user.reads("#differences tbody", "EUR")
+	if changed := eval[string](t, user.ctx, `document.querySelector("#differences").innerText`); strings.Contains(changed, "tenant") || strings.Contains(changed, "items") {
 		t.Errorf("a more similar message was copied: %s", changed)
 	}
 	user.audit("similar")

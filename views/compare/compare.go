@@ -79,13 +79,15 @@ type Message struct {
 	// compare.
 	URL, Without string
 
-	label string // replaces the link
+	label string // before the link
 }
 
 // Group is rows of one verdict, in the order of the first message that has each.
 type Group struct {
 	Verdict Verdict
 	Rows    []Row
+
+	label string // replaces the verdict's title
 }
 
 // Verdict is what comparing one value in all messages says.
