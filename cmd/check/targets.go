@@ -59,6 +59,7 @@ func timings() []figure {
 		{"BenchmarkExplanations", "explain/deliver", atMost, 0.5, "explaining, time over delivery", units("s/explain", "s/deliver")},
 		{"BenchmarkExplanations", "reload/deliver", atMost, 0.05, "the same again", units("s/reload")},
 		{"BenchmarkExplanations", "peak-MiB", atMost, 96, "peak RSS of query --failures", nil},
+		{"BenchmarkCausePage", "now/then", atMost, 1.3, "the page of a cause of 100,000, time over release abe6269's", units("s/page", "peak-MiB")},
 		{"BenchmarkMove", "move/shovel", atLeast, 0.6, "move, rate over a shovel's", units("msgs/s-move", "msgs/s-shovel", "peak-MiB")},
 		{"BenchmarkRoundTrips/redrive-12", "trips", atMost, 320, "round trips to redrive 12 queues of 20", nil},
 		{"BenchmarkRoundTrips/redrive-12", "connections", atMost, 3, "its connections", nil},

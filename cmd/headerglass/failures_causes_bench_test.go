@@ -86,3 +86,39 @@ func BenchmarkExplanations(b *testing.B) {
 	b.ReportMetric(again.Seconds()/float64(b.N)/peer.Seconds(), "reload/deliver")
 	b.ReportMetric(peak, "peak-MiB")
 }
+
+// BenchmarkCausePage opens the page of a cause in a new explorer, which has nothing in its caches. It takes turns with
+// release abe6269, which it builds.
+func BenchmarkCausePage(b *testing.B) {
+	const headers = 14
+
+	dir := buildNowAndThen(b, "abe6269")
+	q := startBenchQueues(b, rabbittest.Options{})
+	q.fillDeadLetters(b, causesBacklog, headers)
+	saved := filepath.Join(dir, "saved.parquet")
+	noError(b, exec.CommandContext(b.Context(), filepath.Join(dir, "now"), "export", q.url, "parcels.dlq", "-o", saved).Run()) // #nosec G204 -- built above
+	causes, err := exec.CommandContext(b.Context(), filepath.Join(dir, "now"), "query", saved, "--failures").Output()          // #nosec G204 -- built above
+	noError(b, err)
+	cause := inPage(string(causes), `"cause":"(\w+)"`)
+
+	took := map[string]time.Duration{}
+	for b.Loop() {
+		for _, name := range []string{"then", "now"} {
+			site, pid, stop := startProcess(b, filepath.Join(dir, name), "replay", saved, "--query-budget", "1m")
+			for !answerHas(b, site+"api/status", `"state":"replayed"`) {
+				time.Sleep(100 * time.Millisecond)
+			}
+
+			start := time.Now()
+			if !answerHas(b, site+"?cause="+cause, "100,000 messages") {
+				b.Fatalf("%s does not show the whole cause %s", name, cause)
+			}
+			took[name] += time.Since(start)
+			reportPeakRSS(b, pid) // the last one stays
+			stop()
+		}
+	}
+
+	b.ReportMetric(took["now"].Seconds()/took["then"].Seconds(), "now/then")
+	b.ReportMetric(took["now"].Seconds()/float64(b.N), "s/page")
+}

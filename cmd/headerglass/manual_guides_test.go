@@ -102,7 +102,7 @@ func (r *guideReader) startExplorer(line string) {
 	}
 	r.site, r.end = startPickingWith(r.t, environment{r.journalVariable()}, args...)
 
-	switch args[1] {
+	switch append(args, "")[1] {
 	case "orders.dlq":
 		awaitRead(r.t, r.site, shopTimeouts+shopBadCasts)
 	case "orders":
@@ -186,11 +186,12 @@ const (
 	shopTimeouts = 60
 	shopBadCasts = 120
 	shopArrivals = 40
+	shopEmails   = 900
 )
 
-// startShop builds the broker of the guides: orders has a consumer, billing has a binding that matches nothing, and
-// orders.dlq has a steady cause and a new one.
-func startShop(t *testing.T) *publishing {
+// startShop builds the broker of the guides: orders has a consumer, emails lacks one, billing has a binding that matches
+// nothing, and orders.dlq has a steady cause and a new one. The consumer rejects the orders with these correlation ids.
+func startShop(t *testing.T, rejected ...string) *publishing {
 	p := startPublishing(t)
 	_, err := p.ch.QueueDelete("q", false, false, false)
 	noError(t, err)
@@ -198,21 +199,30 @@ func startShop(t *testing.T) *publishing {
 	p.fill(t, "orders.dlq", false, nil, 0)
 	p.fill(t, "orders", false, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders.dlq"}, 0)
 	p.fill(t, "billing", false, nil, 0)
+	p.fill(t, "emails", false, nil, 0)
+	for range shopEmails {
+		noError(t, p.ch.Publish("", "emails", false, false, amqp.Publishing{Timestamp: time.Now().Add(-3 * time.Hour)}))
+	}
 	noError(t, p.ch.ExchangeDeclare("events", "headers", true, false, false, false, nil))
 	noError(t, p.ch.QueueBind("orders", "", "events", false, amqp.Table{"x-match": "all", "event": "order.placed"}))
 	noError(t, p.ch.QueueBind("billing", "", "events", false, amqp.Table{"x-match": "all", "event": "order.placed", "event-version": "2"}))
 
-	deliveries, err := p.ch.Consume("orders", "application", true, false, false, false, nil)
+	deliveries, err := p.ch.Consume("orders", "application", false, false, false, false, nil)
 	noError(t, err)
 	go func() {
-		for open := true; open; {
-			_, open = <-deliveries
+		for d := range deliveries {
+			if slices.Contains(rejected, d.CorrelationId) {
+				_ = d.Reject(false) // these fail only when the test ends
+			} else {
+				_ = d.Ack(false)
+			}
 		}
 	}()
 
 	release := time.Date(2026, time.March, 2, 14, 0, 0, 0, time.UTC)
 	for i := range shopTimeouts {
 		m := shopOrder(i, release.Add(time.Duration(i-50)*6*time.Minute))
+		m.Headers["tenant"] = "hooli"
 		p.deadLetter(t, m, "java.net.SocketTimeoutException", "Read timed out", "shop.StockClient.reserve(StockClient.java:88)")
 	}
 	for i := range shopBadCasts {
@@ -276,10 +286,17 @@ func takeGuidePicture(t *testing.T, name, site string) {
 		user.hit("Route")
 		user.reads("#inspector", "billing")
 	case "failures":
+		user.reads("#other-queues", "3 h ago")
+		user.pointAt(2, 2)
+		noError(t, browsertest.Viewport(user.ctx, 1280, 400, "light"))
+		user.saveGuidePicture(guidePrefix + "queues")
+		noError(t, browsertest.Viewport(user.ctx, 1280, 720, "light"))
+		user.click("orders.dlq")
 		user.reads("#cause-list", "was int32")
 		user.click("ClassCastException")
 		user.reads("#explanations", "retries")
 	case "redrive":
+		takeResultPicture(t)
 		user.reads("#cause-list", "was int32")
 		user.click("ClassCastException")
 		user.click("Redrive them as int32…")
@@ -290,6 +307,28 @@ func takeGuidePicture(t *testing.T, name, site string) {
 
 	user.pointAt(2, 2)
 	user.saveGuidePicture(name)
+}
+
+// takeResultPicture needs a broker of its own, since the guide's commands redrive the same messages.
+func takeResultPicture(t *testing.T) {
+	r := &guideReader{publishing: startShop(t, "c-100", "c-120", "c-140"), t: t}
+	r.startExplorer("headerglass " + guideBroker + " orders.dlq --allow-actions")
+	defer r.end()
+	user := visit(t, r.site)
+	defer user.leave()
+	noError(t, browsertest.Viewport(user.ctx, 1280, 400, "light"))
+
+	user.reads("#cause-list", "was int32")
+	user.click("ClassCastException")
+	user.click("Redrive them as int32…")
+	user.reads("main", "Try 5")
+	user.click("Try 5 of 120 messages")
+	user.reads("#trial", "none came back")
+	user.click("Send the other 115")
+	user.hasFigure("#came-back", "3")
+
+	user.pointAt(2, 2)
+	user.saveGuidePicture(guidePrefix + "result")
 }
 
 // takeSidebarPicture shows ordinary data, since the demo has few values.

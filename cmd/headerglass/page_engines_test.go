@@ -69,7 +69,7 @@ func startEngineJourney(t *testing.T, engine webdriver.Engine, host string, flag
 	j.broker.boundQueue("orders", "topic", "shop", "order.*", nil)
 	j.publishOrders(backlog, nil)
 	j.broker.untilWaiting(t, "orders", backlog)
-	j.site = j.explore(host, "orders", flags...)
+	j.site = j.explore(host, append([]string{"orders"}, flags...)...)
 
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -79,15 +79,15 @@ func startEngineJourney(t *testing.T, engine webdriver.Engine, host string, flag
 	return j
 }
 
-// explore runs headerglass URL QUEUE behind the proxy that records errors, and returns the page's URL under a host.
-func (j *engineJourney) explore(host, queue string, flags ...string) string {
+// explore runs headerglass URL with further arguments behind the proxy that records errors, and returns the page's URL under a host.
+func (j *engineJourney) explore(host string, args ...string) string {
 	proxy := httptest.NewUnstartedServer(nil)
 	_, port, _ := strings.Cut(proxy.Listener.Addr().String(), ":")
 	if host == webdriver.HostName {
-		flags = append(flags, "--allow-host", host+":"+port)
+		args = append(args, "--allow-host", host+":"+port)
 	}
 
-	site, end := startPicking(j.t, append([]string{j.broker.url, queue, "--management", j.broker.management}, flags...)...)
+	site, end := startPicking(j.t, slices.Concat([]string{j.broker.url}, args, []string{"--management", j.broker.management})...)
 	explorer, err := url.Parse(site)
 	noError(j.t, err)
 	proxy.Config.Handler = webdriver.RecordErrors(explorer)

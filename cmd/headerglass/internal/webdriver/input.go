@@ -10,6 +10,7 @@ import (
 // WebDriver's codes of keys that are no letters.
 const (
 	Backspace  = "\ue003"
+	Tab        = "\ue004"
 	Enter      = "\ue007"
 	Shift      = "\ue008"
 	Control    = "\ue009"
@@ -70,6 +71,29 @@ func (b *Browser) Click(selector, text string) {
 	b.t.Helper()
 	b.PointAt(selector, text)
 	b.pointer(press()...)
+}
+
+// TabTo moves the focus with the Tab key alone, to the first visible element of a selector whose text begins so.
+func (b *Browser) TabTo(selector, text string) {
+	b.t.Helper()
+
+	element := fmt.Sprintf(`$$(%q).find((e) => e.offsetWidth && e.innerText.trim().startsWith(%q))`, selector, text)
+	b.Await(fmt.Sprintf("%s %q is shown", selector, text), `document.readyState === "complete" && !!`+element, true)
+
+	// Which way is shorter depends on where the focus is. Tab alone would end in the browser's own bars.
+	way := `((e, at) => e === at ? "here" : at !== document.body && at.compareDocumentPosition(e) & Node.DOCUMENT_POSITION_PRECEDING ? "back" : "on")` +
+		`(` + element + `, document.activeElement)`
+	step := func() string {
+		next := Eval[string](b, way)
+		switch next {
+		case "back":
+			b.TypeWith(Shift, Tab)
+		case "on":
+			b.Type(Tab)
+		}
+		return next
+	}
+	eventually.Equal(b.t, hangTimeout, fmt.Sprintf("the focus is on %s %q", selector, text), step, "here")
 }
 
 // ClickWith is Click while a key such as Shift is held.
