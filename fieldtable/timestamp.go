@@ -52,7 +52,7 @@ func (t Timestamp) AppendRFC3339(dst []byte) (_ []byte, ok bool) {
 	if !ok {
 		return dst, false
 	}
-	layout := "2006-01-02T15:04:05Z"
+	layout := time.RFC3339
 	if t.Unit == Milliseconds {
 		layout = "2006-01-02T15:04:05.000Z"
 	}

@@ -130,7 +130,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 }
 
 func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q sources.Query) error {
-	set, end, err := c.open(ctx, std, c.Sources)
+	set, end, err := c.open(ctx, std, c.Sources, &answer.Question{Query: q}, f.Extension)
 	if err != nil {
 		return err
 	}

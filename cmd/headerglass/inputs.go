@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/capture"
@@ -42,9 +43,9 @@ func (f *inputFlags) useContract(std stdio, filter *query.Filter) (err error) {
 	return err
 }
 
-// open reads files and opens histories; "-" is standard input. A damaged file is not read in part. end
-// closes what stays open.
-func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *sources.Set, end func(), err error) {
+// open reads as much of files as q needs for an answer in that format, and opens histories; "-" is standard input.
+// Damage within that part is an error. end closes what stays open.
+func (f *inputFlags) open(ctx context.Context, std stdio, paths []string, q *answer.Question, format string) (set *sources.Set, end func(), err error) {
 	stdin, err := openStdin(ctx, paths, std.in)
 	if err != nil {
 		return nil, nil, err
@@ -72,7 +73,13 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 		sup.Close()
 		remove()
 	}
-	err = load(ctx, sup, paths, pipe, log)
+	needed := func(alone bool) capture.Needed {
+		if !alone {
+			return q.NeededOfFile(ctx, format, nil)
+		}
+		return q.NeededOfFile(ctx, format, func() (*sources.Set, error) { return sources.NewPrivate(sup.Sources(), uint64(max(f.BodyLimit, 0))) })
+	}
+	err = load(ctx, sup, paths, pipe, log, needed)
 	list := sup.Sources()
 
 	// A history's files cannot be read through a redaction that they were not stored with.
@@ -80,7 +87,7 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 		sup.Close()
 		cfg.Redact = nil
 		sup = supervisor.New(cfg)
-		err = load(ctx, sup, paths, pipe, log)
+		err = load(ctx, sup, paths, pipe, log, needed)
 		if err == nil {
 			list, err = f.redactedCopies(ctx, sup.Sources(), planRedaction(std))
 		}
@@ -132,13 +139,16 @@ func (f *inputFlags) redactedCopies(ctx context.Context, list []sources.Source, 
 	return list, nil
 }
 
-func load(ctx context.Context, sup *supervisor.Supervisor, paths []string, stdin io.ReadCloser, log *slog.Logger) error {
+func load(
+	ctx context.Context, sup *supervisor.Supervisor, paths []string, stdin io.ReadCloser, log *slog.Logger, needed func(alone bool) capture.Needed,
+) error {
 	specs, err := supervisor.Inputs(paths)
 	if err != nil {
 		return err
 	}
 	for _, spec := range specs {
 		spec.MayBeEmpty = len(paths) > 1
+		spec.Needed = needed(len(specs) == 1 && len(spec.Files) == 1)
 		if slices.Contains(spec.Files, "-") {
 			spec.Stdin = stdin
 		}

@@ -249,7 +249,7 @@ func (c *queryCmd) ask(
 		}
 		return covered, err
 	}
-	set, end, err := c.open(ctx, std, c.Sources)
+	set, end, err := c.open(ctx, std, c.Sources, &a.Question, p.Format)
 	if err != nil {
 		return sources.Coverage{}, err
 	}

@@ -35,6 +35,9 @@ func AppendOctets(dst, octets []byte) []byte {
 
 // AppendTag appends a type tag: one character whose code point is the octet.
 func AppendTag(dst []byte, tag byte) []byte {
+	if isPlain(tag) {
+		return append(dst, '"', tag, '"')
+	}
 	return AppendString(dst, string(rune(tag)))
 }
 

@@ -41,7 +41,7 @@ func (out *stream) whole(dst []byte, m archive.Message, d *fieldtable.Dialect) [
 
 // message leaves the closing brace out.
 func (out *stream) message(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
-	encoded, ok := m.HeaderTable()
+	encoded, _ := m.HeaderTable()
 	dst = append(dst, '{')
 	dst = strconv.AppendUint(AppendMember(dst, "seq"), m.Seq(), 10)
 	dst = AppendSource(dst, m)
@@ -57,15 +57,7 @@ func (out *stream) message(dst []byte, m archive.Message, d *fieldtable.Dialect)
 	dst = AppendOctets(AppendMember(dst, "consumer_tag"), m.ConsumerTag())
 	dst = AppendOctets(AppendMember(dst, "exchange"), m.Exchange())
 	dst = AppendOctets(AppendMember(dst, "routing_key"), m.RoutingKey())
-	dst = appendProperties(dst, m.Header(), d)
-	dst = AppendString(AppendMember(dst, "dialect"), d.Name())
-	dst = AppendMember(dst, "headers")
-	if ok {
-		s := fieldtable.View(encoded, d).Scan()
-		dst = out.elements(append(dst, `{"fields":[`...), &s)
-	} else {
-		dst = append(dst, "null"...)
-	}
+	dst = out.readable(dst, m.Header(), d)
 	dst = strconv.AppendInt(AppendMember(dst, "header_bytes"), int64(len(encoded)), 10)
 	dst = strconv.AppendInt(AppendMember(dst, "content_header_bytes"), int64(len(m.Header().Payload())), 10)
 	dst = strconv.AppendUint(AppendMember(dst, "body_bytes"), m.BodySize(), 10)
@@ -79,6 +71,23 @@ func (out *stream) message(dst []byte, m archive.Message, d *fieldtable.Dialect)
 	return dst
 }
 
+// AppendReadable appends the members of AppendMessage from properties to headers, after a comma.
+func AppendReadable(dst []byte, h wire.ContentHeader, d *fieldtable.Dialect) []byte {
+	return (*stream)(nil).readable(dst, h, d)
+}
+
+func (out *stream) readable(dst []byte, h wire.ContentHeader, d *fieldtable.Dialect) []byte {
+	dst = appendProperties(dst, h, d)
+	dst = AppendString(AppendMember(dst, "dialect"), d.Name())
+	dst = AppendMember(dst, "headers")
+	encoded, ok := h.HeaderTable()
+	if !ok {
+		return append(dst, "null"...)
+	}
+	s := fieldtable.View(encoded, d).Scan()
+	return out.elements(append(dst, `{"fields":[`...), &s)
+}
+
 // AppendSource appends the member source, the name of the place that a message comes from, where it
 // has one.
 func AppendSource(dst []byte, m archive.Message) []byte {
@@ -90,7 +99,7 @@ func AppendSource(dst []byte, m archive.Message) []byte {
 
 // appendProperties appends the members properties, without the headers, and properties_error.
 func appendProperties(dst []byte, h wire.ContentHeader, d *fieldtable.Dialect) []byte {
-	dst = append(AppendMember(dst, "properties"), '{')
+	dst = append(dst, `,"properties":{`...)
 	var damage error
 	for p, err := range h.All() {
 		if err != nil {

@@ -1,9 +1,11 @@
 package typedjson
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"time"
+	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
@@ -48,6 +50,10 @@ type Octets []byte
 
 // UnmarshalJSON reads either form.
 func (o *Octets) UnmarshalJSON(b []byte) error {
+	if b[0] == '"' && bytes.IndexByte(b, '\\') < 0 && utf8.Valid(b) {
+		*o = bytes.Clone(b[1 : len(b)-1])
+		return nil
+	}
 	if b[0] != '{' {
 		var s string
 		err := json.Unmarshal(b, &s)

@@ -99,31 +99,35 @@ func (out *stream) elements(dst []byte, s *fieldtable.Scanner) []byte {
 }
 
 func (out *stream) element(dst []byte, s *fieldtable.Scanner) []byte {
-	f := s.Field()
+	name, v := s.Name(), s.Value() // a Field would be copied twice more
+	kind, start := v.Kind(), v.Offset()
 	dst = append(dst, '{')
-	if f.Name != nil {
-		dst = appendKey(dst, f.Name)
+	if name != nil {
+		dst = appendKey(dst, name)
+		start -= 1 + len(name)
 	}
 	dst = append(dst, `"tag":`...)
-	dst = AppendTag(dst, f.Value.Tag())
+	dst = AppendTag(dst, v.Tag())
 	dst = append(dst, `,"type":"`...)
-	dst = append(dst, f.Value.Kind().String()...)
+	dst = append(dst, kind.String()...)
 	dst = append(dst, `","value":`...)
-	switch f.Value.Kind() {
+	switch kind {
 	case fieldtable.KindTable, fieldtable.KindArray:
-		dst = out.container(dst, s, f.Value)
+		dst = out.container(dst, s, v)
+	case fieldtable.KindLongStr:
+		dst = out.octets(dst, v.Raw())
 	default:
-		dst = out.scalar(dst, f.Value)
-	}
-	if ambiguous(f.Value) {
-		dst = append(dst, `,"raw":"`...)
-		dst = hex.AppendEncode(dst, f.Value.Raw())
-		dst = append(dst, '"')
+		dst = out.scalar(dst, v)
+		if ambiguous(v) {
+			dst = append(dst, `,"raw":"`...)
+			dst = hex.AppendEncode(dst, v.Raw())
+			dst = append(dst, '"')
+		}
 	}
 	dst = append(dst, `,"offset":`...)
-	dst = strconv.AppendInt(dst, int64(f.Offset), 10)
+	dst = strconv.AppendInt(dst, int64(start), 10)
 	dst = append(dst, `,"end":`...)
-	dst = strconv.AppendInt(dst, int64(f.End), 10)
+	dst = strconv.AppendInt(dst, int64(s.Offset()), 10)
 	return append(dst, '}')
 }
 
@@ -230,10 +234,27 @@ func AppendString[T string | []byte](dst []byte, s T) []byte {
 	return append(appendEscaped(append(dst, '"'), s), '"')
 }
 
+// isPlain reports whether c is an ASCII character that needs no escape.
+func isPlain(c byte) bool {
+	const ( // a bit for each character below 64, and for each from 64 on
+		low  uint64 = (1<<64 - 1<<' ') &^ (1<<'"' | 1<<'&' | 1<<'<' | 1<<'>')
+		high uint64 = (1<<63 - 1) &^ (1 << ('\\' - 64))
+	)
+	return (low>>c|high>>(c-64))&1 != 0
+}
+
 // appendEscaped is AppendString without the quotes.
 func appendEscaped[T string | []byte](dst []byte, s T) []byte {
 	const hexDigits = "0123456789abcdef"
 	for i := 0; i < len(s); {
+		from := i
+		for i < len(s) && isPlain(s[i]) {
+			i++
+		}
+		if dst = append(dst, s[from:i]...); i == len(s) {
+			break
+		}
+
 		c := s[i]
 		if c < utf8.RuneSelf {
 			i++
@@ -246,10 +267,8 @@ func appendEscaped[T string | []byte](dst []byte, s T) []byte {
 				dst = append(dst, `\r`...)
 			case c == '\t':
 				dst = append(dst, `\t`...)
-			case c < ' ' || c == 0x7f || c == '<' || c == '>' || c == '&':
-				dst = append(dst, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
 			default:
-				dst = append(dst, c)
+				dst = append(dst, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
 			}
 			continue
 		}

@@ -2,7 +2,6 @@ package capture
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -33,11 +32,7 @@ func cut(comment string) (missing uint64) {
 const IncompleteMember = "incomplete"
 
 // marksIncomplete reports whether a line of an export.jsonl has IncompleteMember.
-func marksIncomplete(line []byte) bool {
-	var members map[string]json.RawMessage
-	return bytes.Contains(line, []byte(`"`+IncompleteMember+`"`)) && json.Unmarshal(line, &members) == nil &&
-		bytes.HasPrefix(members[IncompleteMember], []byte(`"`))
-}
+func (e *exportLine) marksIncomplete() bool { return bytes.HasPrefix(e.Incomplete, []byte(`"`)) }
 
 // saysIncomplete reports whether the comment of an export says that it lacks matches. That is at its end, after
 // a filter whose texts could say anything.

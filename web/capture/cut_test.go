@@ -39,7 +39,7 @@ func TestIncompleteLinesOfEveryReleaseAreRecognized(t *testing.T) {
 		`{"seq":2,"incomplete":"incomplete (window): searched 3 of 9 messages"}`,
 		`{"seq":2,"incomplete":"incomplete (window): searched 3 of 9 messages; only the newest 2 of the matches"}`,
 	} {
-		if !marksIncomplete([]byte(line)) {
+		if e, err := newLineParser().decode([]byte(line)); err != nil || !e.marksIncomplete() {
 			t.Errorf("%s: got complete, want incomplete", line)
 		}
 	}

@@ -32,6 +32,7 @@ type exportLine struct {
 	Headers    json.RawMessage `json:"headers"`
 	NewBody    json.RawMessage `json:"body"`
 	BodyKept   *uint64         `json:"body_kept"`
+	Incomplete json.RawMessage `json:"incomplete"`
 
 	HeaderChecksum typedjson.Checksum `json:"content_header_checksum"`
 	BodyChecksum   typedjson.Checksum `json:"body_checksum"`

@@ -203,7 +203,18 @@ type Config struct {
 	Series *Series
 	// MustFit is for a caller that needs every message. Read ends with ErrFull as soon as one cannot stay in the archive.
 	MustFit bool
+	Needed
 }
+
+// Needed says how much of a file its reader has use for. The zero value needs all.
+type Needed struct {
+	// FirstBodies, if positive, allows a format that stores bodies apart to leave out those of all later messages.
+	FirstBodies int
+	// Enough, if set, is asked after each message. If it says yes, Read ends without an error.
+	Enough func() bool
+}
+
+var errEnough = errors.New("enough messages were read")
 
 // ErrFull says that a file has more messages than the archive holds. See Config.MustFit.
 var ErrFull = errors.New("the messages do not fit into the memory limit")
@@ -225,13 +236,16 @@ func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 		recorder{archive: cfg.Archive, writer: cfg.Archive.Writer()},
 		keeping{bodyLimit: max(cfg.BodyLimit, 0), most: keep.keptOfStreams(), retention: keep},
 	}
-	if cfg.MustFit {
+	if cfg.MustFit || cfg.Enough != nil {
 		var end context.CancelCauseFunc
 		ctx, end = context.WithCancelCause(ctx)
 		defer end(nil)
 		s.stored = func() {
-			if cfg.Archive.Snapshot().First() > 1 {
+			switch {
+			case cfg.MustFit && cfg.Archive.Snapshot().First() > 1:
 				end(ErrFull)
+			case cfg.Enough != nil && cfg.Enough():
+				end(errEnough)
 			}
 		}
 	}
@@ -242,6 +256,9 @@ func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 	}
 	err := f.format.input().read(ctx, f, &s, cfg)
 	report := s.Report
+	if errors.Is(context.Cause(ctx), errEnough) {
+		return report, nil
+	}
 	if errors.Is(context.Cause(ctx), ErrFull) || (cfg.MustFit && errors.Is(err, errBodyMemory)) {
 		return report, ErrFull
 	}

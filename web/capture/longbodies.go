@@ -126,9 +126,9 @@ func (f *bodyFilter) buffered() ([]byte, error) {
 // scan follows the structure of text up to the opening quote of a body or the end of a message, and returns the length.
 // It validates nothing: encoding/json gets all that is not a long body.
 func (f *bodyFilter) scan(text []byte) int {
-	if end := bytes.LastIndexByte(text, '\n'); end >= 0 && f.layout == oneEachLine && f.depth == 0 {
+	if f.layout == oneEachLine && f.depth == 0 && bytes.IndexByte(text, '\n') >= 0 {
 		f.endLine()
-		return end + 1 // these lines are short
+		return bytes.LastIndexByte(text, '\n') + 1 // these lines are short
 	}
 
 	for i, c := range text {

@@ -1,14 +1,17 @@
 package capture
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
 
 // recordedSource is the member source of an exported message.
 type recordedSource string
 
 // UnmarshalJSON ignores a value that is not text, since a message is whole without its source.
 func (s *recordedSource) UnmarshalJSON(value []byte) error {
-	var name string
-	_ = json.Unmarshal(value, &name)
+	name, _ := jsontext.AppendUnquote(nil, value)
 	*s = recordedSource(name)
 	return nil
 }

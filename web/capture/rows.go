@@ -9,7 +9,7 @@ import (
 
 // readRows reads a Parquet file.
 func readRows(ctx context.Context, f *File, s *streams, cfg Config) error {
-	o := lake.ReadOptions{Path: f.name, BodyLimit: s.bodyLimit, Memory: cfg.PageMemory}
+	o := lake.ReadOptions{Path: f.name, BodyLimit: s.bodyLimit, Memory: cfg.PageMemory, FirstBodies: cfg.FirstBodies}
 	about, err := lake.ReadExport(ctx, f.at, f.size, o, func(row lake.Row) error {
 		if err := checkReceived(row.Received); err != nil {
 			return err

@@ -34,6 +34,7 @@ func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
 	lines := &lineCounter{Reader: transform.NewReader(filter, encoding.UTF8Validator)}
 	limited := &io.LimitedReader{R: lines, N: maxLine}
 	values := json.NewDecoder(limited)
+	parser := newLineParser()
 	for open := false; ctx.Err() == nil; limited.N = maxLine {
 		var err error
 		at := values.InputOffset() + filter.removed
@@ -43,7 +44,7 @@ func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
 		} else {
 			var text json.RawMessage
 			if err = values.Decode(&text); err == nil {
-				err = s.line(text, filter.take())
+				err = s.recordLine(parser.parse(text, filter.take()))
 			}
 		}
 		switch {

@@ -125,6 +125,8 @@ type ReadOptions struct {
 	// Memory bounds the pages that are decoded at one time, in bytes, for a file that a server was sent.
 	// With 0 only the size of each page is limited.
 	Memory int64
+	// FirstBodies, if positive, leaves the bodies of all later rows unread.
+	FirstBodies int
 }
 
 // ReadWith is Read with options.
@@ -170,7 +172,11 @@ func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, e
 		if o.Memory > 0 {
 			f.room = new(o.Memory)
 		}
-		for row, err := range f.rows(group, columns) {
+		bodies := int64(math.MaxInt64)
+		if o.FirstBodies > 0 {
+			bodies = int64(o.FirstBodies - done)
+		}
+		for row, err := range f.rows(group, columns, bodies) {
 			if done++; ctx.Err() != nil {
 				return about, ctx.Err()
 			}
@@ -231,8 +237,8 @@ func partitionValue(path, name string) (v parquet.Value, ok bool) {
 	return v, ok
 }
 
-// rows yields the rows of a row group. An error is the last thing that it yields.
-func (f file) rows(group int, columns []wanted) iter.Seq2[Row, error] {
+// rows yields the rows of a row group, of which the first so many have bodies. An error is the last thing that it yields.
+func (f file) rows(group int, columns []wanted, bodies int64) iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
 		count := f.RowGroups()[group].NumRows()
 		readers, unmarked := make([]*values, len(columns)), placeholders{file: f, group: group}
@@ -243,7 +249,7 @@ func (f file) rows(group int, columns []wanted) iter.Seq2[Row, error] {
 			}
 		}()
 		for i, w := range columns {
-			if count == 0 || w.column == nil {
+			if count == 0 || w.column == nil || (w.name == colBody && bodies <= 0) {
 				continue
 			}
 			var err error
@@ -253,7 +259,7 @@ func (f file) rows(group int, columns []wanted) iter.Seq2[Row, error] {
 			}
 		}
 		for i := range count {
-			row, err := nextRow(columns, readers)
+			row, err := nextRow(columns, readers, i < bodies)
 			if err == nil && !row.marked {
 				row.Removed = unmarked.spans(i, row.ContentHeader)
 			}
@@ -264,9 +270,13 @@ func (f file) rows(group int, columns []wanted) iter.Seq2[Row, error] {
 	}
 }
 
-func nextRow(columns []wanted, readers []*values) (r Row, err error) {
+func nextRow(columns []wanted, readers []*values, withBody bool) (r Row, err error) {
 	r.BodySize = math.MaxUint64
-	for i, w := range columns {
+	for i := range columns {
+		w := &columns[i]
+		if !withBody && w.name == colBody {
+			continue
+		}
 		v, t := w.partition, parquet.ByteArrayType
 		if w.column != nil {
 			if v, err = readers[i].next(); errors.Is(err, io.EOF) {

@@ -42,7 +42,6 @@ type Outcome struct {
 }
 
 const (
-	sampledBodies     = 20
 	sampledBodyFields = 200
 	// longestSuggestion keeps hints small enough for a response header.
 	longestSuggestion = 1000
@@ -131,12 +130,7 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 	h.read = true
 	h.evidence.Messages += v.Kept()
 	h.names.add(v.Names())
-	if h.wantsBody() {
-		sample, _ := v.look(ctx, v.set.all, Request{PageRequest: query.PageRequest{Limit: sampledBodies}}) // hints can do without
-		for _, m := range sample.Messages {
-			h.addBody(m)
-		}
-	}
+	h.sampleBodies(ctx, v)
 
 	r := h.query.request()
 	r.IncludeDamaged = false
@@ -151,6 +145,29 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 		h.countTruncated(ctx, v)
 	}
 	h.sampleValues(ctx, v)
+}
+
+// sampleBodies takes the newest bodies, or the oldest if those were not read.
+func (h *Hinter) sampleBodies(ctx context.Context, v View) {
+	for _, oldest := range []bool{false, true} {
+		if !h.wantsBody() {
+			return
+		}
+
+		r := Request{PageRequest: query.PageRequest{Limit: SampledBodies}}
+		if r.Ascending = oldest; oldest {
+			r.Over = make(Position, len(v.members))
+		}
+		sample, _ := v.look(ctx, v.set.all, r) // hints can do without
+		for _, m := range sample.Messages {
+			if len(m.Body()) > 0 || m.BodySize() == 0 {
+				h.addBody(m)
+			}
+		}
+		if h.sampled > 0 {
+			return
+		}
+	}
 }
 
 // AddMessage adds one message with its whole body.
@@ -191,7 +208,7 @@ func (h *Hinter) probeTimes(matches func(*query.Filter) bool) {
 
 // wantsBody reports whether the fields of another body could explain a name in the filter.
 func (h *Hinter) wantsBody() bool {
-	if h.sampled >= sampledBodies {
+	if h.sampled >= SampledBodies {
 		return false
 	}
 

@@ -124,7 +124,9 @@ func (r *fileReader) readFile(ctx context.Context, f *capture.File, mustFit bool
 	r.series.Continued = stem != "" && next < len(r.files) && rotationOf(r.files[next].Name()) == stem &&
 		r.files[next].Name() != f.Name() && r.files[next].Format() == f.Format()
 	bodyLimit := max(r.cfg.BodyLimit, r.archive.WholeBodyLimit())
-	report, err := f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: bodyLimit, Series: &r.series, MustFit: mustFit})
+	report, err := f.Read(ctx, capture.Config{
+		Archive: r.archive, BodyLimit: bodyLimit, Series: &r.series, MustFit: mustFit, Needed: r.spec.Needed,
+	})
 	if report.Partial || report.Missing > 0 {
 		r.partial.Store(true)
 	}

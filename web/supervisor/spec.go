@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/relay"
 )
 
@@ -29,6 +30,8 @@ type Spec struct {
 	Stdin io.ReadCloser
 	// MayBeEmpty makes a file without messages, such as the export of an empty queue, a warning instead of an error.
 	MayBeEmpty bool
+	// Needed says how much of each file is read.
+	Needed capture.Needed
 	// Stored is the directory of a history or the file of a spool, which is opened read-only.
 	Stored string
 	// Search finds queues while the Supervisor runs, and starts a source for each.
