@@ -225,9 +225,22 @@ func (f *Failure) NamesQueue() bool {
 
 // FailureOf returns the failure that m records, or nil. Texts are cut at 64 KiB. d is nil for Lenient.
 func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
-	r := failure.Reader{Unpacker: new(body.HeaderUnpacker)}
-	m = m.Unwrapped()
-	r.Begin(&m, orLenient(d))
+	return new(FailureReader).Read(m, d)
+}
+
+// FailureReader is faster than FailureOf for many messages. It is for one goroutine, and its zero value is ready.
+type FailureReader struct {
+	reader   failure.Reader
+	unpacker body.HeaderUnpacker
+	message  archive.Message
+}
+
+// Read is FailureOf.
+func (in *FailureReader) Read(m archive.Message, d *fieldtable.Dialect) *Failure {
+	r := &in.reader
+	r.Unpacker = &in.unpacker
+	in.message = m.Unwrapped()
+	r.Begin(&in.message, orLenient(d))
 	f, _ := r.Failure()
 	if f == nil {
 		return nil

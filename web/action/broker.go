@@ -144,7 +144,11 @@ type Route struct {
 }
 
 // Message is published byte for byte. Header is the payload of its content header.
-type Message struct{ RoutingKey, Header, Body []byte }
+type Message struct {
+	RoutingKey, Header, Body []byte
+	// More promises that the next message, or the end, follows without waiting for an outcome.
+	More bool
+}
 
 // Fate is what became of a Message.
 type Fate uint8

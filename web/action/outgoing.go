@@ -32,6 +32,7 @@ type preparer struct {
 	*Request
 	*lookup
 	scratch  sources.Batch
+	failures failures
 	redriven *earlierRedrives
 	// possibleOrigins has the queues between which origin last could not decide.
 	possibleOrigins []string
@@ -132,11 +133,11 @@ func traitsOf(header []byte) (t traits) {
 	t.amqp10 = string(kind.Raw) == "amqp-1.0"
 	table, _ := h.HeaderTable()
 	for scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan(); scan.Next(); {
-		f := scan.Field()
-		if kind := f.Value.Kind(); kind == fieldtable.KindTable || kind == fieldtable.KindArray {
-			t.nested, t.nestedPlain = true, t.nestedPlain || !strings.HasPrefix(string(f.Name), "x-")
+		name := string(scan.Name())
+		if kind := scan.Value().Kind(); kind == fieldtable.KindTable || kind == fieldtable.KindArray {
+			t.nested, t.nestedPlain = true, t.nestedPlain || !strings.HasPrefix(name, "x-")
 		}
-		t.amqp10 = t.amqp10 || (strings.HasPrefix(string(f.Name), "x-opt-") && !strings.HasPrefix(string(f.Name), "x-opt-rabbitmq-"))
+		t.amqp10 = t.amqp10 || (strings.HasPrefix(name, "x-opt-") && !strings.HasPrefix(name, "x-opt-rabbitmq-"))
 	}
 	return t
 }

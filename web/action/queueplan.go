@@ -54,7 +54,8 @@ type item struct {
 	name           string // for the user
 	repeat         bool   // an interrupted run has or may have published one like it
 	route          *chosenRoute
-	originUnproven bool // see trail
+	recipe         *recipe // nil: it is prepared again when it is sent
+	originUnproven bool    // see trail
 	traits         traits
 	cause          string              // its name, if it is redriven
 	second         *secondFailure      // nil unless it is redriven

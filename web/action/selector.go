@@ -29,6 +29,7 @@ type selector struct {
 	rows      *rowKeeper
 	selected  int // whether they can go or not
 	batch     *batch
+	recipes   recipes
 	staying   int
 	undecided int
 	chosen    []chosenItem
@@ -67,6 +68,9 @@ func (s *selector) unackedLater() int {
 }
 
 func (s *selector) take(ctx context.Context, m archive.Message) error {
+	s.q.failures.plan(m.Header().Payload())
+	defer s.q.failures.plan(nil)
+
 	s.plan.Read++
 	checksum := s.q.sent.read(m)
 	s.batch.received(m.Redelivered())
@@ -106,6 +110,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 		if err := s.q.entry.AddOriginal(m, out.queue, &it.Original); err != nil {
 			return err
 		}
+		it.recipe = s.recipes.of(m.Header().Payload(), m.Body(), &out)
 	}
 	if chosen {
 		s.chosen, it.stored = append(s.chosen, chosenItem{it, key}), s.q.Chosen.latest(key)
@@ -140,7 +145,7 @@ func (s *selector) whySkipped(m archive.Message, sum journal.Fingerprint) (why s
 		return why
 	}
 
-	if f := query.FailureOf(m, s.q.Dialect); f != nil {
+	if f := s.q.failures.of(m, s.q.Dialect); f != nil {
 		return s.copies.skip(m, sum, f.Time)
 	}
 	if s.q.SkipSent { // the user has said that the queue holds copies, and a consumer may park one without any record

@@ -46,16 +46,16 @@ func (s *splice) apply(out *outgoing) (reason string) {
 		counterType = "longstr"
 	}
 
+	fields := headeredit.Split(table)
 	if s.count {
-		table = s.recordRedrive(table, out.queue)
+		s.recordRedrive(&fields, out.queue)
 	}
 	if s.count && !slices.ContainsFunc(edits, func(e edit) bool { return e.Path[0].Name == counterHeader }) {
 		count := headeredit.Edit{Name: counterHeader, Path: headeredit.TopLevel(counterHeader), TypeName: counterType, Value: fmt.Sprint(redrivesIn(view) + 1)}
 		edits = append(edits, edit{Edit: count, shown: actionplan.Routine})
 	}
 	for _, e := range edits {
-		var applied bool
-		table, applied, reason = e.Apply(table)
+		applied, reason := fields.Apply(e.Edit)
 		if reason != "" {
 			return reason
 		}
@@ -63,17 +63,14 @@ func (s *splice) apply(out *outgoing) (reason string) {
 			out.record(e.change())
 		}
 	}
-	var fields []byte
-	for scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan(); scan.Next(); {
-		f := scan.Field()
-		name := string(f.Name)
-		if s.drop(name) && !slices.ContainsFunc(edits, func(e edit) bool { return e.Kind != headeredit.Unset && e.Path[0].Name == name }) {
+	fields.Drop(func(name string) bool {
+		dropped := s.drop(name) && !slices.ContainsFunc(edits, func(e edit) bool { return e.Kind != headeredit.Unset && e.Path[0].Name == name })
+		if dropped {
 			out.record(dropOf(name))
-		} else {
-			fields = append(fields, table[f.Offset:f.End]...)
 		}
-	}
-	out.header = headeredit.Rebuild(h, fields, hasTable || len(fields) > 0, func(property string) bool {
+		return dropped
+	})
+	out.header = headeredit.Rebuild(h, fields.Join(), hasTable || len(fields) > 0, func(property string) bool {
 		dropped := slices.Contains(s.properties, property)
 		if dropped {
 			out.note("drop property " + property)
@@ -84,23 +81,23 @@ func (s *splice) apply(out *outgoing) (reason string) {
 }
 
 // recordRedrive writes the headers that the next redrive needs, unless the consumer is to see no header of ours.
-func (s *splice) recordRedrive(table []byte, target string) []byte {
-	table = headeredit.Without(table, sourceHeader)
-	table = headeredit.Without(table, overruledHeader)
+func (s *splice) recordRedrive(fields *headeredit.Fields, target string) {
+	fields.Set(sourceHeader, nil)
+	fields.Set(overruledHeader, nil)
 	if s.unsets(counterHeader) {
-		return headeredit.Without(table, targetHeader)
+		fields.Set(targetHeader, nil)
+		return
 	}
 
-	table = withText(table, targetHeader, target)
+	fields.Set(targetHeader, textValue(target))
 	if s.unsets(targetHeader) {
-		return table
+		return
 	}
 
-	table = withText(table, sourceHeader, s.source)
+	fields.Set(sourceHeader, textValue(s.source))
 	if s.overruled != "" {
-		table = withText(table, overruledHeader, s.overruled)
+		fields.Set(overruledHeader, textValue(s.overruled))
 	}
-	return table
 }
 
 func (s *splice) unsets(header string) bool {
@@ -108,7 +105,11 @@ func (s *splice) unsets(header string) bool {
 }
 
 func withText(table []byte, header, text string) []byte {
-	return headeredit.With(table, header, append([]byte{'S'}, headeredit.WithLength([]byte(text))...))
+	return headeredit.With(table, header, textValue(text))
+}
+
+func textValue(text string) []byte {
+	return append([]byte{'S'}, headeredit.WithLength([]byte(text))...)
 }
 
 func dropOf(header string) actionplan.Change {

@@ -80,7 +80,7 @@ func (p *preparer) trailOf(m archive.Message) *trail {
 		m = p.withDeaths(m, t.deaths)
 	}
 	// A framework that parks a message gives it a key of its own choice.
-	t.failure = query.FailureOf(m, p.Dialect)
+	t.failure = p.failures.of(m, p.Dialect)
 	if t.message().Parked() {
 		t.rekeyedBy = ""
 	}

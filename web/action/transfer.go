@@ -172,7 +172,7 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 		stop(fmt.Errorf("%w: the broker has blocked publishing (%s)", ErrStopped, reason))
 	}
 	err := t.c.broker.Send(ctx, route, func(yield func(Message) bool) {
-		for _, it := range t.leg {
+		for i, it := range t.leg {
 			if !t.awaitTurn(ctx, it) {
 				return
 			}
@@ -190,7 +190,9 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 			t.inFlight++
 			t.gauge.sending(it)
 			t.c.bindings.sent.add(it, t.queue)
-			if !yield(out.publication(it.route.kind)) {
+			m := out.publication(it.route.kind)
+			m.More = i+1 < len(t.leg) && t.goesAtOnce(t.leg[i+1])
+			if !yield(m) {
 				return
 			}
 		}
@@ -217,8 +219,16 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 	return err
 }
 
+// goesAtOnce reports whether the next message waits for nothing. Only sending and collecting change the answer.
+func (t *transfer) goesAtOnce(it *item) bool {
+	return t.c.pace == nil && t.inFlight < t.window && t.gauge.boundless() && !t.gauge.due(it)
+}
+
 // awaitTurn returns when the message may be sent, or false if nothing more is to be sent.
 func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
+	if t.goesAtOnce(it) {
+		return t.goesOn(ctx)
+	}
 	if t.c.pace != nil {
 		for due := time.Now().Add(t.c.pace.Reserve().Delay()); t.goesOn(ctx) && time.Now().Before(due); {
 			t.collectNext(ctx, time.After(time.Until(due)))
@@ -353,8 +363,21 @@ func (t *transfer) remarkOnRefusals() {
 	}
 }
 
-// load reads a message back from the journal, so that nothing is published that is not in it.
+// load reads a message back from the journal, so that nothing is published that is not in it. The result has at least
+// what a publication needs.
 func (c *courier) load(ctx context.Context, it *item, queue string) (outgoing, error) {
+	if it.recipe == nil {
+		return c.prepareAgain(ctx, it, queue)
+	}
+
+	header, body, err := c.entry.ReadContent(&it.Original)
+	if err != nil {
+		return outgoing{}, err
+	}
+	return it.recipe.apply(header, body, queue), nil
+}
+
+func (c *courier) prepareAgain(ctx context.Context, it *item, queue string) (outgoing, error) {
 	m, err := c.entry.ReadOriginal(&it.Original, &c.inbox)
 	if err != nil {
 		return outgoing{}, err

@@ -145,7 +145,7 @@ func (t *trial) send(ctx context.Context, share *trialShare) error {
 	}
 
 	for _, it := range to.items {
-		out, err := q.load(ctx, it, to.queue)
+		out, err := q.prepareAgain(ctx, it, to.queue)
 		if err != nil {
 			return err
 		}

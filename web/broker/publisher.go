@@ -28,6 +28,8 @@ const (
 	publishFrame = 131072
 	// underWay is how many messages are sent ahead of the broker's word on them.
 	underWay = 64
+	// writeBytes is how much is collected for one write. More would keep the broker waiting.
+	writeBytes = 32 << 10
 
 	// publisherName is the default name of a connection that does not consume.
 	publisherName = "headerglass publish"
@@ -41,6 +43,8 @@ type Publication struct {
 	// Header is the payload of its content header. No octet of it is changed.
 	Header []byte
 	Body   []byte // as many octets as Header announces
+	// More promises that the next one, or the end, follows without waiting for an outcome. Both may then share a write.
+	More bool
 }
 
 // Fate is what became of a Publication.
@@ -227,11 +231,23 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 		})
 	})()
 	var frames []byte
+	flush := func() {
+		if len(frames) == 0 {
+			return
+		}
+		if err := t.send(frames); err != nil {
+			p.end(p.explain(t.Socket, err))
+		}
+		if frames = frames[:0]; cap(frames) > 4<<20 {
+			frames = nil
+		}
+	}
 	var due time.Time
 	index := -1
 	for m := range messages {
 		index++
 		if why := unsendable(m, frameMax); why != "" {
+			flush()
 			p.tell(Outcome{Index: index, Fate: Refused, Reason: why})
 			continue
 		}
@@ -244,7 +260,11 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 		if alone {
 			room = 0
 		}
+		if !p.hasRoom(room) || p.rate > 0 || !p.routed { // what follows may wait
+			flush()
+		}
 		if ctx.Err() != nil || !p.await(room) || !p.pace(ctx, &due) {
+			flush()
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
@@ -258,17 +278,15 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
-		frames = appendPublish(frames[:0], t.confirmChannel(), exchange, m, frameMax)
-		if err := t.send(frames); err != nil {
-			p.end(p.explain(t.Socket, err))
+		frames = appendPublish(frames, t.confirmChannel(), exchange, m, frameMax)
+		if alone || !m.More || len(frames) >= writeBytes {
+			flush()
 		}
 		if alone {
 			p.await(0)
 		}
-		if cap(frames) > 4<<20 {
-			frames = nil
-		}
 	}
+	flush()
 	if !p.await(0) {
 		return p.ended
 	}
@@ -341,6 +359,13 @@ func appendPublish(dst []byte, channel uint16, exchange string, m Publication, f
 	dst = wire.AppendMethod(dst, channel, wire.ClassBasic, wire.MethodBasicPublish, args)
 	dst = wire.AppendContentHeader(dst, channel, m.Header)
 	return wire.AppendBody(dst, channel, m.Body, frameMax)
+}
+
+// hasRoom reports whether await would return at once, and true.
+func (p *Publisher) hasRoom(most int) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.ended == nil && len(p.waiting) <= most
 }
 
 // await waits until at most n messages are not settled; false: the connection has ended.

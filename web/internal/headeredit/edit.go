@@ -140,30 +140,20 @@ func routes(path []fieldtable.Step) bool { return path[0].Name == "CC" || path[0
 // For returns what the edit means in a table. v:int is a valid header name, so it has a type only where v exists.
 func (e Edit) For(table []byte) Edit {
 	if typed, ok := e.Aliased(); ok {
-		if _, exists, _ := (Edit{Kind: Unset, Path: typed.Path}).Apply(table); exists {
+		fields := Split(table)
+		if exists, _ := fields.Apply(Edit{Kind: Unset, Path: typed.Path}); exists {
 			return typed
 		}
 	}
 	return e
 }
 
-// Apply returns a valid table with the edit made, and whether the edit matched, or why it cannot be made.
-func (e Edit) Apply(table []byte) (_ []byte, matched bool, reason string) {
-	table, reason = Replace(table, e.Path, func(old fieldtable.Value) ([]byte, string) {
-		matched = e.Kind == Set || !old.IsZero()
-		return e.replace(old)
-	})
-	return table, matched, reason
-}
-
 // Without returns a table without a top-level header.
-func Without(table []byte, name string) []byte {
-	table, _, _ = Edit{Kind: Unset, Path: TopLevel(name)}.Apply(table)
-	return table
-}
+func Without(table []byte, name string) []byte { return With(table, name, nil) }
 
 // With returns a table in which a top-level header has this value, which begins with its tag.
 func With(table []byte, name string, value []byte) []byte {
-	table, _ = Replace(table, TopLevel(name), func(fieldtable.Value) ([]byte, string) { return value, "" })
-	return table
+	fields := Split(table)
+	fields.Set(name, value)
+	return fields.table()
 }

@@ -11,29 +11,11 @@ import (
 // is none, and a nil value leaves none.
 type replacement func(old fieldtable.Value) (value []byte, reason string)
 
-// Replace replaces the value at a path in a valid table. Of repeated names it keeps the first.
-func Replace(table []byte, path []fieldtable.Step, replace replacement) (_ []byte, reason string) {
-	var fields []byte
-	found := false
-	add := func(old fieldtable.Value) {
-		var value []byte
-		if value, reason = editValue(old, path[1:], replace); value != nil {
-			fields = append(AppendName(fields, path[0].Name), value...)
-		}
-		found = true
-	}
-	for scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan(); scan.Next(); {
-		switch f := scan.Field(); {
-		case string(f.Name) != path[0].Name:
-			fields = append(fields, table[f.Offset:f.End]...)
-		case !found:
-			add(f.Value)
-		}
-	}
-	if !found {
-		add(fieldtable.Value{})
-	}
-	return WithLength(fields), reason
+// replaceIn replaces the value at a path in a valid table. Of repeated names it keeps the first.
+func replaceIn(table []byte, path []fieldtable.Step, replace replacement) (_ []byte, reason string) {
+	fields := Split(table)
+	reason = fields.replace(path, replace)
+	return fields.table(), reason
 }
 
 // editValue follows the rest of a path into a value.
@@ -44,7 +26,7 @@ func editValue(v fieldtable.Value, path []fieldtable.Step, replace replacement) 
 	array, isArray := v.Array()
 	switch step := path[0]; {
 	case !step.IsIndex && v.Kind() == fieldtable.KindTable:
-		table, reason := Replace(v.Encoded()[1:], path, replace)
+		table, reason := replaceIn(v.Encoded()[1:], path, replace)
 		return append([]byte{'F'}, table...), reason
 	case step.IsIndex && isArray && hasIndex(array, step.Index):
 		var elements []byte
@@ -64,7 +46,7 @@ func editValue(v fieldtable.Value, path []fieldtable.Step, replace replacement) 
 	case value == nil:
 		return v.Encoded(), reason
 	case v.IsZero() && !path[0].IsIndex:
-		table, reason := Replace(WithLength(nil), path, replace)
+		table, reason := replaceIn(WithLength(nil), path, replace)
 		return append([]byte{'F'}, table...), reason
 	}
 	return nil, "a header to be set lies within a value that is not a table, or beyond the end of an array"
@@ -85,9 +67,11 @@ func WithLength(content []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(content)), uint32(len(content))), content...) // #nosec G115 -- it fits a frame
 }
 
+const basicProperties = 14
+
 // Rebuild returns a content header with other header fields, and without some properties.
 func Rebuild(h wire.ContentHeader, fields []byte, withTable bool, drop func(property string) bool) []byte {
-	var properties []wire.Property
+	properties := make([]wire.Property, 0, basicProperties)
 	for p, err := range h.All() {
 		if err == nil && p.Name != "headers" && !drop(p.Name) {
 			properties = append(properties, p)
@@ -96,5 +80,9 @@ func Rebuild(h wire.ContentHeader, fields []byte, withTable bool, drop func(prop
 	if withTable {
 		properties = append(properties, wire.Property{Name: "headers", Raw: WithLength(fields)})
 	}
-	return wire.AppendContentHeaderPayload(nil, h.BodySize(), properties...)
+	size := wire.ContentHeaderFixed
+	for i := range properties {
+		size += 1 + len(properties[i].Raw)
+	}
+	return wire.AppendContentHeaderPayload(make([]byte, 0, size), h.BodySize(), properties...)
 }

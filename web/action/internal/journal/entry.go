@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/base64"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	jsonv2 "github.com/go-json-experiment/json"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
@@ -35,6 +38,7 @@ type Original struct {
 	N            int // its line, from 1
 	Print        Fingerprint
 	offset, size int64
+	written      written
 }
 
 // Entry is the directory of one action, locked against other processes.
@@ -48,6 +52,7 @@ type Entry struct {
 	writer    *bufio.Writer // of originals, while staged
 	last      Original
 	buf       []byte
+	ahead     readAhead
 	log       durable.File // nil until a state is logged
 }
 
@@ -87,7 +92,8 @@ func (e *Entry) Discard() {
 func (e *Entry) AddOriginal(m archive.Message, target string, o *Original) error {
 	member := typedjson.AppendMember
 	appendBase64 := func(dst, b []byte) []byte { return append(base64.StdEncoding.AppendEncode(append(dst, '"'), b), '"') }
-	b := fmt.Appendf(e.buf[:0], `{"fingerprint":"%x","seq":%d`, o.Print[:], m.Seq())
+	b := hex.AppendEncode(append(e.buf[:0], `{"fingerprint":"`...), o.Print[:])
+	b = strconv.AppendUint(append(b, `","seq":`...), m.Seq(), 10)
 	if target != "" {
 		b = typedjson.AppendOctets(member(b, "target"), []byte(target))
 	}
@@ -100,6 +106,7 @@ func (e *Entry) AddOriginal(m archive.Message, target string, o *Original) error
 	o.N = e.last.N + 1
 	o.offset = e.last.offset + e.last.size
 	o.size = int64(len(e.buf))
+	o.written = writtenLine(e.buf, m)
 	e.last = *o
 	_, err := e.writer.Write(e.buf)
 	return journalError(err)
@@ -117,7 +124,7 @@ func (e *Entry) ReadOriginal(o *Original, into *sources.Batch) (m archive.Messag
 	}
 	e.buf = slices.Grow(e.buf[:0], int(o.size))[:o.size]
 	if _, err = e.originals.ReadAt(e.buf, o.offset); err == nil {
-		err = json.Unmarshal(e.buf, &line)
+		err = jsonv2.Unmarshal(e.buf, &line) // it scans the line only once
 	}
 	if err == nil {
 		m, err = into.Put(line.Delivery(), line.Received, line.Body, nil)
@@ -126,9 +133,13 @@ func (e *Entry) ReadOriginal(o *Original, into *sources.Batch) (m archive.Messag
 		err = errors.New("its fingerprint differs")
 	}
 	if err != nil {
-		return m, fmt.Errorf("line %d of %s is damaged: %w", o.N, filepath.Join(e.path, OriginalsFile), err)
+		return m, e.damaged(o, err)
 	}
 	return m.As(line.Seq, m.Origin()), nil
+}
+
+func (e *Entry) damaged(o *Original, cause error) error {
+	return fmt.Errorf("line %d of %s is damaged: %w", o.N, filepath.Join(e.path, OriginalsFile), cause)
 }
 
 // TargetOf returns the queue which a message was to go to. Older journals have none.

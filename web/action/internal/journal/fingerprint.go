@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -38,14 +39,20 @@ func FingerprintWithoutRoute(m archive.Message, headers ...string) Fingerprint {
 }
 
 func fingerprint(m archive.Message, exchange, key []byte, ignored []string) Fingerprint {
+	const usualBytes, usualFields = 2048, 32
+
 	sum := sha256.New()
+	text := make([]byte, 0, usualBytes) // one write costs less than many
 	add := func(parts ...[]byte) {
 		for _, part := range parts {
-			sum.Write(binary.AppendUvarint(nil, uint64(len(part))))
-			sum.Write(part)
+			text = append(binary.AppendUvarint(text, uint64(len(part))), part...)
 		}
 	}
-	add(exchange, key, binary.AppendUvarint(nil, m.BodySize()), m.Body())
+	add(exchange, key, binary.AppendUvarint(nil, m.BodySize()))
+	sum.Write(binary.AppendUvarint(text, uint64(len(m.Body()))))
+	sum.Write(m.Body())
+	text = text[:0]
+
 	for p, err := range m.Header().All() {
 		if err != nil {
 			add(m.Header().Payload())
@@ -54,7 +61,7 @@ func fingerprint(m archive.Message, exchange, key []byte, ignored []string) Fing
 		}
 	}
 	table, ok := m.HeaderTable()
-	var fields [][]byte
+	fields := make([][]byte, 0, usualFields)
 	for f, err := range fieldtable.View(table, fieldtable.RabbitMQ()).All() {
 		if err != nil && ok {
 			add(table)
@@ -62,7 +69,8 @@ func fingerprint(m archive.Message, exchange, key []byte, ignored []string) Fing
 			fields = append(fields, table[f.Offset:f.End])
 		}
 	}
-	slices.SortFunc(fields, slices.Compare)
+	slices.SortFunc(fields, bytes.Compare)
 	add(fields...)
+	sum.Write(text)
 	return Fingerprint(sum.Sum(nil))
 }
