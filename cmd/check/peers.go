@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 )
 
-// peersStep compares a history with VictoriaLogs and ClickHouse, and the Parquet export with DuckDB. With soak it
+// peersStep compares a history with VictoriaLogs and ClickHouse, and saved files with DuckDB. With soak it
 // also measures how answers grow up to ten million messages.
 func peersStep(soak bool) func(context.Context, io.Writer) error {
 	const program = "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs@v1.52.2"
@@ -29,6 +29,8 @@ func peerTimings(soak bool) []figure {
 	figures := []figure{
 		{name, "history-B/msg", atMost, 195, "bytes of a message in a history, with its index", []string{"indexing-s"}},
 		{name, "export/duckdb", atMost, 1, "Parquet export, time over DuckDB's rewrite", []string{"export-s", "duckdb-s"}},
+		{"BenchmarkSavedFiles", "jsonl/duckdb", atMost, 0.5, "a filtered count of JSON Lines, time over DuckDB's", []string{"jsonl-s", "jsonl-duckdb-s"}},
+		{"BenchmarkSavedFiles", "parquet/duckdb", atMost, 3, "the same of Parquet", []string{"parquet-s", "parquet-duckdb-s"}},
 		{name, "parquet-B/msg", atMost, 210, "bytes of a message in Parquet", []string{"duckdb-B/msg"}},
 	}
 	for _, q := range []struct {

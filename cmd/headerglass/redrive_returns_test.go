@@ -201,7 +201,7 @@ func TestNodeCompatAResultRereadsOnlyWhereThatIsFree(t *testing.T) {
 				user.reads("#doubts", "The arrivals may be redriven messages that came back.")
 				user.awaitTrue("the page does not read by itself", `!document.querySelector("[data-automatic]")`)
 				user.audit("result-in-doubt")
-				user.click("Refresh (uses a delivery)")
+				user.hit("Refresh (uses a delivery)")
 			}
 			user.reads("h1", "Redrive: 2 of 8 came back")
 			user.hasFigure("#remaining", "2")

@@ -47,7 +47,8 @@ func (c *censor) shown(m archive.Message) archive.Message {
 // nameOf names a message by its position in the queue, and by its id if it has one that may be shown.
 func (c *censor) nameOf(m archive.Message) string {
 	if id, ok := m.Header().Property("message_id"); ok && !c.shown(m).RemovedWithin(id.Offset, id.End) {
-		return fmt.Sprintf("#%d %q", m.Seq(), id.Raw)
+		name := strconv.AppendUint(append(make([]byte, 0, 64), '#'), m.Seq(), 10)
+		return string(strconv.AppendQuote(append(name, ' '), string(id.Raw)))
 	}
 	return fmt.Sprintf("#%d", m.Seq())
 }

@@ -32,6 +32,9 @@ func (s *splice) apply(out *outgoing) (reason string) {
 	if h.Valid() != nil || view.Valid() != nil {
 		return "its headers are damaged"
 	}
+	if hasTable && s.changesNothing(view) {
+		return ""
+	}
 	edits := slices.Clone(s.edits)
 	for i, e := range edits {
 		edits[i].Edit = e.For(table)
@@ -78,6 +81,22 @@ func (s *splice) apply(out *outgoing) (reason string) {
 		return dropped
 	})
 	return ""
+}
+
+// changesNothing is true of most moves.
+func (s *splice) changesNothing(table fieldtable.Table) bool {
+	if s.count || s.textOnly || s.deaths != nil || len(s.edits) > 0 || len(s.properties) > 0 {
+		return false
+	}
+
+	names := string(table.Whole()) // one copy for all of them
+	scan := table.Scan()
+	for from := scan.Offset(); scan.Next(); from = scan.Offset() {
+		if s.drop(names[from+1:][:len(scan.Name())]) {
+			return false
+		}
+	}
+	return true
 }
 
 // recordRedrive writes the headers that the next redrive needs, unless the consumer is to see no header of ours.

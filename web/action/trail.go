@@ -131,22 +131,27 @@ func encodeDeaths(deaths []death) []byte {
 }
 
 func readDeath(entry fieldtable.Table) (d death) {
-	d.queue, _ = framework.Text(entry, "queue")
-	d.reason, _ = framework.Text(entry, "reason")
-	d.exchange, _ = framework.Text(entry, "exchange")
-	count, _ := entry.Get("count")
-	d.count, _ = count.Uint64()
-	keys, _ := entry.Get("routing-keys")
-	if list, ok := keys.Array(); ok {
+	const queue, reason, exchange, count, keys, expires = 0, 1, 2, 3, 4, 5
+
+	names := [...]string{queue: "queue", reason: "reason", exchange: "exchange", count: "count", keys: "routing-keys", expires: "original-expiration"}
+	var values [len(names)]fieldtable.Value
+	_, _ = entry.Project(names[:], values[:]) // what lies beyond damage is absent
+
+	d.queue, _ = framework.TextOf(values[queue])
+	d.reason, _ = framework.TextOf(values[reason])
+	d.exchange, _ = framework.TextOf(values[exchange])
+	d.count, _ = values[count].Uint64()
+	if list, ok := values[keys].Array(); ok {
 		first, _ := list.Index(0)
 		second, _ := list.Index(1)
 		d.copied = !second.IsZero()
 		key, isText := first.Text()
 		d.key, d.hasKey = string(key), isText
 	}
-	expiration, _ := framework.Text(entry, "original-expiration")
-	ms, _ := strconv.ParseUint(expiration, 10, 40)
-	d.expiration = time.Duration(ms) * time.Millisecond // #nosec G115 -- 40 bits
+	if expiration, ok := framework.TextOf(values[expires]); ok {
+		ms, _ := strconv.ParseUint(expiration, 10, 40)
+		d.expiration = time.Duration(ms) * time.Millisecond // #nosec G115 -- 40 bits
+	}
 	return d
 }
 

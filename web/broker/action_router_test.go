@@ -17,8 +17,12 @@ func TestNodeCompatRouterSendsThroughSeveralExchanges(t *testing.T) {
 		fates func(index int) action.Fate
 		err   string
 		left  int
+		more  bool
 	}{
 		"one leads nowhere": {third: "amq.direct", left: 60, fates: func(index int) action.Fate {
+			return []action.Fate{action.Confirmed, action.Confirmed, action.Refused}[index%3]
+		}},
+		"in shared writes": {third: "amq.direct", left: 60, more: true, fates: func(index int) action.Fate {
 			return []action.Fate{action.Confirmed, action.Confirmed, action.Refused}[index%3]
 		}},
 		"one is missing": {third: "gone", err: `exchange "gone"`, left: 2, fates: func(index int) action.Fate {
@@ -37,6 +41,7 @@ func TestNodeCompatRouterSendsThroughSeveralExchanges(t *testing.T) {
 				return []string{"", "", tc.third}[index%3], index%3 == 1
 			}}
 			m := action.Message{RoutingKey: []byte("q"), Header: []byte{1: 60, 12: 0x10, 14: 2}} // persistent, so confirms come late
+			m.More = tc.more
 			told := 0
 			err = router.Send(t.Context(), route, slices.Values(slices.Repeat([]action.Message{m}, n)), func(o action.Outcome) {
 				told++

@@ -10,6 +10,11 @@ import (
 // Text returns a field that is a string.
 func Text(t fieldtable.Table, name string) (string, bool) {
 	v, _ := t.Get(name)
+	return TextOf(v)
+}
+
+// TextOf returns a value that is a string.
+func TextOf(v fieldtable.Value) (string, bool) {
 	text, ok := v.Text()
 	if !ok { // .NET clients send bytes for strings
 		text, ok = v.Bytes()

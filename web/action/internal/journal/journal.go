@@ -88,7 +88,7 @@ func (j Journal) Stage() (*Entry, error) {
 		e.Close()
 		return nil, journalError(err)
 	}
-	e.writer = bufio.NewWriterSize(e.originals, 64<<10)
+	e.writer = bufio.NewWriterSize(e.originals, 256<<10)
 	return e, nil
 }
 
