@@ -30,7 +30,7 @@ type sweep struct {
 const ofOneTenant = "tenant = 't3'"
 
 // BenchmarkSweep times each command, page and export once on 10,000 and on 100,000 dead letters with 16 headers. A
-// job's growth is the second time over the first.
+// job's growth is the second time over the first. A zip file holds only a tenth of them.
 func BenchmarkSweep(b *testing.B) {
 	program := builtProgram(b)
 	q := startBenchQueues(b, rabbittest.Options{})
@@ -85,7 +85,8 @@ func (s *sweep) readQueue() {
 }
 
 func (s *sweep) readFiles() {
-	for _, format := range []string{"parquet", "zip", "pcapng", "csv"} {
+	s.command("write-zip", "export", s.file("jsonl"), "--out", s.file("zip"), "-q", ofOneTenant)
+	for _, format := range []string{"parquet", "pcapng", "csv"} {
 		s.command("write-"+format, "export", s.file("jsonl"), "--out", s.file(format))
 	}
 	s.command("write-jsonl", "export", s.file("parquet"), "--out", s.file("again.jsonl"))
@@ -127,7 +128,8 @@ func (s *sweep) browse() {
 	noError(s.b, err)
 	s.get("page-cause", site+"?cause="+inPage(causes, `"cause":"(\w+)"`))
 
-	for _, format := range []string{"jsonl", "parquet", "zip", "pcapng", "csv"} {
+	s.get("download-zip", site+"export.zip?q=tenant%3Dt3")
+	for _, format := range []string{"jsonl", "parquet", "pcapng", "csv"} {
 		s.get("download-"+format, site+"export."+format)
 	}
 }
@@ -159,7 +161,7 @@ func (s *sweep) act() {
 	}
 
 	s.fill(s.b, "to", 0, 100)
-	s.command("publish", "publish", s.url, "--to", "to", s.file("jsonl"))
+	s.command("publish", "publish", s.url, "--to", "to", "--yes", s.file("jsonl"))
 	s.awaitReady(s.b, "to", s.size)
 
 	s.command("delete", "delete", s.url, "to", "--all", "--yes", "--journal", s.dir)

@@ -225,23 +225,25 @@ func (f *Failure) NamesQueue() bool {
 
 // FailureOf returns the failure that m records, or nil. Texts are cut at 64 KiB. d is nil for Lenient.
 func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
-	return new(FailureReader).Read(m, d)
-}
-
-// FailureReader is faster than FailureOf for many messages. It is for one goroutine, and its zero value is ready.
-type FailureReader struct {
-	reader   failure.Reader
-	unpacker body.HeaderUnpacker
-	message  archive.Message
-}
-
-// Read is FailureOf.
-func (in *FailureReader) Read(m archive.Message, d *fieldtable.Dialect) *Failure {
-	r := &in.reader
-	r.Unpacker = &in.unpacker
-	in.message = m.Unwrapped()
-	r.Begin(&in.message, orLenient(d))
+	r := failure.Reader{Unpacker: new(body.HeaderUnpacker)}
+	m = m.Unwrapped()
+	r.Begin(&m, orLenient(d))
 	f, _ := r.Failure()
+	return copyFailure(&r, f)
+}
+
+// TimeAndFailure is EventTime and FailureOf in one reading. For many messages it is faster than FailureOf alone.
+func (s *Scratch) TimeAndFailure(m archive.Message, d *fieldtable.Dialect) (time.Time, *Failure) {
+	at := s.EventTime(m, d)
+	if m.Traced() { // s has the wrapper's headers too
+		return at, FailureOf(m, d)
+	}
+	f, _ := s.failure()
+	return at, copyFailure(s.failureReader(), f)
+}
+
+// copyFailure takes what r has just returned.
+func copyFailure(r *failure.Reader, f *failure.Failure) *Failure {
 	if f == nil {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 // failures reads what messages record of their failures. Several rules ask about the message that is being planned,
 // so that one is read only once.
 type failures struct {
-	reader query.FailureReader
+	scratch query.Scratch
 
 	planned []byte // the content header of that message, or nil
 	isRead  bool
@@ -26,11 +26,12 @@ func (f *failures) plan(header []byte) {
 func (f *failures) of(m archive.Message, d *fieldtable.Dialect) *query.Failure {
 	header := m.Header().Payload()
 	if len(header) == 0 || len(f.planned) == 0 || &header[0] != &f.planned[0] {
-		return f.reader.Read(m, d)
+		_, failure := f.scratch.TimeAndFailure(m, d)
+		return failure
 	}
 
 	if !f.isRead {
-		f.failure = f.reader.Read(m, d)
+		_, f.failure = f.scratch.TimeAndFailure(m, d)
 		f.isRead = true
 	}
 	if f.failure == nil {

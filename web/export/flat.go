@@ -6,9 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -25,26 +28,27 @@ type Flat struct {
 	Paths   []string
 
 	scratch query.Scratch
-	compact bytes.Buffer
+	compact []byte
 }
 
 // Append appends m, read under dialect d, without a line end.
 func (f *Flat) Append(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
 	member := typedjson.AppendMember
 	shown := m.Unwrapped()
+	at, failure := f.scratch.TimeAndFailure(m, d)
 	dst = strconv.AppendUint(member(append(dst, '{'), "seq"), m.Seq(), 10)
 	dst = typedjson.AppendString(member(dst, "source"), m.Origin().Source)
-	dst = typedjson.AppendTime(member(dst, "time"), f.scratch.EventTime(m, d))
+	dst = typedjson.AppendTime(member(dst, "time"), at)
 	dst = typedjson.AppendOctets(member(dst, "exchange"), shown.Exchange())
 	dst = typedjson.AppendOctets(member(dst, "routing_key"), shown.RoutingKey())
 	dst = appendFlatProperties(member(dst, "properties"), shown.Header(), d)
 	dst = appendFlatHeaders(member(dst, "headers"), shown, d)
-	dst = appendFailure(member(dst, "failure"), query.FailureOf(m, d))
+	dst = appendFailure(member(dst, "failure"), failure)
 	dst = f.appendBody(member(dst, "body"), m)
 	if m.Traced() {
 		encoded, _ := m.HeaderTable()
 		wrapper := fieldtable.View(encoded, d).Scan()
-		dst = appendFlatTable(member(dst, "trace"), &wrapper, map[string]bool{"properties": true})
+		dst = appendFlatTable(member(dst, "trace"), &wrapper, []byte("properties"))
 	}
 	if len(f.Columns) > 0 {
 		dst = f.appendColumns(member(dst, "columns"), m, d)
@@ -84,21 +88,29 @@ func appendFlatHeaders(dst []byte, m archive.Message, d *fieldtable.Dialect) []b
 		return append(dst, "{}"...)
 	}
 	s := fieldtable.View(encoded, d).Scan()
-	return appendFlatTable(dst, &s, map[string]bool{})
+	return appendFlatTable(dst, &s, nil)
 }
 
-// appendFlatTable appends the fields whose names are not in seen, and adds them to it.
-func appendFlatTable(dst []byte, s *fieldtable.Scanner, seen map[string]bool) []byte {
+// appendFlatTable appends the first field of each name. It leaves out the name without, unless that is nil.
+func appendFlatTable(dst []byte, s *fieldtable.Scanner, without []byte) []byte {
+	var seen nameSet
+	if without != nil {
+		seen.add(without)
+	}
+
 	dst = append(dst, '{')
 	for first := true; s.Next(); {
-		name := bytes.ToValidUTF8(s.Name(), []byte(string(utf8.RuneError)))
-		if seen[string(name)] {
+		name := s.Name()
+		if !utf8.Valid(name) {
+			name = bytes.ToValidUTF8(name, []byte(string(utf8.RuneError)))
+		}
+		if !seen.add(name) {
 			continue
 		}
 		if !first {
 			dst = append(dst, ',')
 		}
-		seen[string(name)], first = true, false
+		first = false
 		dst = appendFlatValue(append(typedjson.AppendString(dst, name), ':'), s.Value())
 	}
 	return append(dst, '}')
@@ -107,7 +119,7 @@ func appendFlatTable(dst []byte, s *fieldtable.Scanner, seen map[string]bool) []
 func appendFlatValue(dst []byte, v fieldtable.Value) []byte {
 	if table, ok := v.Table(); ok {
 		s := table.Scan()
-		return appendFlatTable(dst, &s, map[string]bool{})
+		return appendFlatTable(dst, &s, nil)
 	}
 	if array, ok := v.Array(); ok {
 		dst = append(dst, '[')
@@ -133,7 +145,7 @@ func appendFlatValue(dst []byte, v fieldtable.Value) []byte {
 		}
 	}
 	start := len(dst)
-	if dst = v.AppendText(dst); !json.Valid(dst[start:]) { // it is neither a number nor a boolean
+	if dst = v.AppendText(dst); !jsontext.Value(dst[start:]).IsValid() { // it is neither a number nor a boolean
 		return typedjson.AppendString(dst[:start], string(dst[start:]))
 	}
 	return dst
@@ -180,7 +192,6 @@ func appendFailure(dst []byte, f *query.Failure) []byte {
 // with its bytes.
 func (f *Flat) appendBody(dst []byte, m archive.Message) []byte {
 	text, whole := f.scratch.Body(m)
-	f.compact.Reset()
 	switch {
 	case m.BodyRedacted():
 		return append(dst, "null"...)
@@ -188,8 +199,8 @@ func (f *Flat) appendBody(dst []byte, m archive.Message) []byte {
 		dst = append(typedjson.AppendMember(append(dst, "null"...), "body_base64"), '"')
 		dst = append(base64.StdEncoding.AppendEncode(dst, m.Body()), '"')
 		whole = uint64(len(m.Body())) == m.BodySize()
-	case whole && json.Compact(&f.compact, text) == nil:
-		dst = appendInert(dst, f.compact.Bytes())
+	case whole && f.compacts(text):
+		dst = appendInert(dst, f.compact)
 	default:
 		dst = typedjson.AppendString(dst, text)
 	}
@@ -199,16 +210,28 @@ func (f *Flat) appendBody(dst []byte, m archive.Message) []byte {
 	return dst
 }
 
+// compacts reports whether text is JSON, and leaves it in f.compact without its white space.
+func (f *Flat) compacts(text []byte) bool {
+	var err error
+	f.compact, err = jsontext.AppendFormat(f.compact[:0], text,
+		jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true), jsontext.PreserveRawStrings(true))
+	return err == nil
+}
+
 // appendInert appends compact JSON, and escapes the characters in it that could steer a terminal.
 func appendInert(dst, compact []byte) []byte {
-	steers := func(r rune) bool { return r >= 0x7f && unicode.In(r, unicode.Cc, unicode.Bidi_Control) }
 	for {
-		i := bytes.IndexFunc(compact, steers)
+		i := slices.IndexFunc(compact, func(c byte) bool { return c >= 0x7f })
 		if i < 0 {
 			return append(dst, compact...)
 		}
 		r, n := utf8.DecodeRune(compact[i:])
-		dst, compact = fmt.Appendf(append(dst, compact[:i]...), `\u%04x`, r), compact[i+n:]
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control) {
+			dst = fmt.Appendf(append(dst, compact[:i]...), `\u%04x`, r)
+		} else {
+			dst = append(dst, compact[:i+n]...)
+		}
+		compact = compact[i+n:]
 	}
 }
 

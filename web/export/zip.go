@@ -6,6 +6,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/klauspost/compress/flate"
+
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/capture"
@@ -37,6 +39,11 @@ func zipFolders() Format {
 		Kept:       zipKept,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
 			z := zip.NewWriter(w)
+			deflate, _ := flate.NewWriter(nil, flate.DefaultCompression) // the level is valid
+			z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+				deflate.Reset(w)
+				return deflate, nil
+			})
 			// Folders sort by number in any program: as many digits as the last one has, and some
 			// for company.
 			digits := max(len(fmt.Sprint(s.Last)), 6)
