@@ -14,7 +14,9 @@ func TestACauseListsWhatItsMessagesShare(t *testing.T) {
 	f := newFixture(t)
 	sent := []wire.Property{{Name: "timestamp", Raw: binary.BigEndian.AppendUint64(nil, 1_700_000_000)}}
 	for i := range 300 {
-		exception, tenant, region := "refused", "acme", "us"
+		exception := "refused"
+		tenant := "acme"
+		region := "us"
 		if i < 250 {
 			exception, tenant = "timeout", "hooli"
 		}

@@ -30,7 +30,7 @@ func peerTimings(soak bool) []figure {
 		{name, "history-B/msg", atMost, 195, "bytes of a message in a history, with its index", []string{"indexing-s"}},
 		{name, "export/duckdb", atMost, 1, "Parquet export, time over DuckDB's rewrite", []string{"export-s", "duckdb-s"}},
 		{"BenchmarkSavedFiles", "jsonl/duckdb", atMost, 0.5, "a filtered count of JSON Lines, time over DuckDB's", []string{"jsonl-s", "jsonl-duckdb-s"}},
-		{"BenchmarkSavedFiles", "parquet/duckdb", atMost, 3, "the same of Parquet", []string{"parquet-s", "parquet-duckdb-s"}},
+		{"BenchmarkSavedFiles", "parquet/duckdb", atMost, 1, "the same of Parquet", []string{"parquet-s", "parquet-duckdb-s"}},
 		{name, "parquet-B/msg", atMost, 210, "bytes of a message in Parquet", []string{"duckdb-B/msg"}},
 	}
 	for _, q := range []struct {

@@ -18,7 +18,7 @@ func sweepTimings() (figures []figure) {
 	}
 
 	for _, job := range slices.Concat(
-		prefixed("queue-", "discard count list failures export plan"),
+		prefixed("queue-", "count list failures export plan"),
 		prefixed("", "publish move redrive delete restore replay"),
 		prefixed("count-", "jsonl parquet zip pcapng"),
 		prefixed("file-", "limit list table sort top body search failures"),
@@ -27,6 +27,9 @@ func sweepTimings() (figures []figure) {
 		prefixed("download-", "jsonl parquet zip pcapng csv"),
 	) {
 		times := []string{job + "-small-ms", job + "-ms"}
+		if strings.HasPrefix(job, "queue-") {
+			times = append(times, "queue-discard-ms", "queue-discard-growth")
+		}
 		figures = append(figures, figure{"BenchmarkSweep", job + "-growth", atMost, mostGrowth, job + ", time for 100,000 over 10,000", times})
 	}
 	return figures

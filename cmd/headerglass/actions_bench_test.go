@@ -82,9 +82,9 @@ func BenchmarkMove(b *testing.B) {
 	var ours, peer time.Duration
 	var peak float64
 	for b.Loop() {
-		q.fill(b, "from", n, 1024)
+		q.fill(b, "shoveled", n, 1024) // a queue that a shovel has just emptied counts as in use
 		q.fill(b, "to", 0, 1024)
-		peer += q.shovel(b, "from", "to", n)
+		peer += q.shovel(b, "shoveled", "to", n)
 
 		q.fill(b, "from", n, 1024)
 		move := exec.CommandContext(b.Context(), program, "move", "--amqp", q.url, "--queue", "from", "--all", "--to", "to", // #nosec G204 -- built above

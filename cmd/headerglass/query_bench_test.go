@@ -27,8 +27,9 @@ import (
 // timed runs a command that must print want, as a line or in quotes. It also returns its peak RSS in MiB, sampled from the running
 // process, because the figure that wait returns includes the memory of the process that started it.
 func timed(b *testing.B, cmd *exec.Cmd, want string) (took time.Duration, peak float64) {
-	var out strings.Builder
+	var out, said strings.Builder
 	cmd.Stdout = &out
+	cmd.Stderr = &said
 	start, done := time.Now(), make(chan error, 1)
 	noError(b, cmd.Start())
 	go func() { done <- cmd.Wait() }()
@@ -36,7 +37,7 @@ func timed(b *testing.B, cmd *exec.Cmd, want string) (took time.Duration, peak f
 		select {
 		case err := <-done:
 			if err != nil || !slices.Contains(strings.FieldsFunc(out.String(), func(r rune) bool { return r == '\n' || r == '"' }), want) {
-				b.Fatalf("%s printed %q: %v", cmd.Path, out.String(), err)
+				b.Fatalf("%s printed %q: %v: %s", cmd.Path, out.String(), err, &said)
 			}
 			return time.Since(start), peak
 		case <-time.After(20 * time.Millisecond):

@@ -15,7 +15,7 @@ const countInDuckDB = `
 import duckdb, sys, time
 duckdb.sql("SET enable_progress_bar = false")
 start = time.perf_counter()
-count, = duckdb.sql(f"SELECT count(*) FROM '{sys.argv[1]}' WHERE {sys.argv[2]}").fetchone()
+[(count,)] = duckdb.sql(f"SELECT count(*) FROM '{sys.argv[1]}' WHERE {sys.argv[2]}").fetchall()
 print(time.perf_counter() - start, count)
 `
 

@@ -95,7 +95,9 @@ func (w *changingWorld) redrive(filter, form string) string {
 func (w *changingWorld) awaitReturns(id string, want returnFigures) {
 	w.t.Helper()
 	eventually.Equal(w.t, hangTimeout, "the figures of the redrive", func() returnFigures {
-		return getJSON[struct{ Actions []struct{ Returns returnFigures } }](w.t, w.site+"/api/actions?id="+id).Actions[0].Returns
+		return getJSON[struct {
+			Actions []struct{ Returns returnFigures }
+		}](w.t, w.site+"/api/actions?id="+id).Actions[0].Returns
 	}, want)
 }
 
@@ -168,7 +170,9 @@ func TestNodeCompatEqualMessagesAreNotTakenForReturns(t *testing.T) {
 			w.step("/api/actions?id="+w.step("/api/actions?id="+second, "do=restore").ID, "do=confirm")
 			a.untilWaiting(t, "dlq", 12)
 			eventual(t, "the restored messages are counted", func() bool {
-				got := getJSON[struct{ Actions []struct{ Returns returnFigures } }](t, w.site+"/api/actions?id="+second).Actions[0].Returns
+				got := getJSON[struct {
+					Actions []struct{ Returns returnFigures }
+				}](t, w.site+"/api/actions?id="+second).Actions[0].Returns
 				return got.CameBack+got.Doubtful == 0 && got.Remaining == 12
 			})
 			a.act(exitOK, "move", "--queue|dlq|--all|--to|audit", "12 messages moved.")

@@ -162,7 +162,7 @@ func TestDiffIsBounded(t *testing.T) {
 
 func TestGolden(t *testing.T) {
 	d := Build(viewtest.DiffMessages(), nil, address.Links{})
-	viewtest.GoldenHTML(t, "table.html", viewtest.Render(t, diffTable(d)))
+	viewtest.GoldenHTML(t, "table.html", viewtest.Render(t, diffTable(d, "Comparison")))
 }
 
 // What tells most stands first: another type, then other values, in the bodies too; ids, times and

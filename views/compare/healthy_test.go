@@ -45,7 +45,7 @@ func TestBesideHealthyStartsWithWhatIsExplained(t *testing.T) {
 	if got := rowPaths(parts.differences); !slices.Equal(got[:2], want[:2]) || !sameSet(got, want) {
 		t.Errorf("got the differences %q, want %q", got, want)
 	}
-	want = []string{"span", "$body.created_at", "$body.orderId", "x-death", `"x-death"[*]`, `"x-death"[*].queue`, "x-first-death-queue"}
+	want = []string{"span", "$body.created_at", "$body.orderId", "x-death", "x-death[*]", "x-death[*].queue", "x-first-death-queue"}
 	if got := rowPaths(parts.incidental); !sameSet(got, want) {
 		t.Errorf("got %q folded, want %q", got, want)
 	}

@@ -72,7 +72,9 @@ func (d *Desk) Returns(ctx context.Context, id string, open func(source string) 
 		d.mu.Unlock()
 		return nil, nil //nolint:nilnil // most jobs have none
 	}
-	ended, w, later := j.Job, j.watch, d.redrivesAfter(j)
+	ended := j.Job
+	w := j.watch
+	later := d.redrivesAfter(j)
 	d.mu.Unlock()
 
 	var views []QueueReturns

@@ -131,7 +131,14 @@ func encodeDeaths(deaths []death) []byte {
 }
 
 func readDeath(entry fieldtable.Table) (d death) {
-	const queue, reason, exchange, count, keys, expires = 0, 1, 2, 3, 4, 5
+	const (
+		queue = iota
+		reason
+		exchange
+		count
+		keys
+		expires
+	)
 
 	names := [...]string{queue: "queue", reason: "reason", exchange: "exchange", count: "count", keys: "routing-keys", expires: "original-expiration"}
 	var values [len(names)]fieldtable.Value

@@ -88,9 +88,13 @@ func (l *lineSplitter) fill(b *batch) {
 		}
 		switch {
 		case err != nil && !errors.Is(err, io.EOF):
-			b.text, b.end, enough = b.text[:lineAt], err, true
+			b.text = b.text[:lineAt]
+			b.end = err
+			enough = true
 		case err != nil, bytes.HasSuffix(b.text, []byte("\n")):
-			b.long, b.longAt, b.end = l.in.take(), lineAt, err
+			b.long = l.in.take()
+			b.longAt = lineAt
+			b.end = err
 			lineAt = len(b.text)
 			enough = err != nil || l.mayPause || b.long != nil || len(b.text) >= batchBytes/2
 		}

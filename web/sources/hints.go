@@ -155,7 +155,8 @@ func (h *Hinter) sampleBodies(ctx context.Context, v View) {
 		}
 
 		r := Request{PageRequest: query.PageRequest{Limit: SampledBodies}}
-		if r.Ascending = oldest; oldest {
+		r.Ascending = oldest
+		if oldest {
 			r.Over = make(Position, len(v.members))
 		}
 		sample, _ := v.look(ctx, v.set.all, r) // hints can do without

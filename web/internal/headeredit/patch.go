@@ -37,10 +37,11 @@ func fieldsOf(table []byte) fieldCursor {
 
 // next returns nil after the last field.
 func (c *fieldCursor) next() []byte {
-	if from := c.scan.Offset(); c.scan.Next() {
-		return c.table[from:c.scan.Offset()]
+	from := c.scan.Offset()
+	if !c.scan.Next() {
+		return nil
 	}
-	return nil
+	return c.table[from:c.scan.Offset()]
 }
 
 // PatchBetween returns false if no Patch makes after from before.
