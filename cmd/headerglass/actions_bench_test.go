@@ -75,8 +75,7 @@ func BenchmarkActionCost(b *testing.B) {
 // BenchmarkMove moves a queue with the built program, plan and journal included, and with a shovel.
 func BenchmarkMove(b *testing.B) {
 	const n = 100_000
-	program := filepath.Join(b.TempDir(), "headerglass")
-	noError(b, exec.CommandContext(b.Context(), "go", "build", "-o", program, ".").Run()) // #nosec G204 -- a temporary file
+	program := builtProgram(b)
 	q := startBenchQueues(b, rabbittest.Options{})
 	q.node.Eval(b, "rabbit:start_apps([rabbitmq_shovel]).")
 	var ours, peer time.Duration

@@ -4,11 +4,13 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand"
 	"net/http"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -151,4 +153,24 @@ func publishMixUntil(ctx context.Context, endpoint *demoserver.Server) {
 	for i := 0; ctx.Err() == nil; i++ {
 		_ = endpoint.Publish(ctx, "q", messages[i%len(messages)]) // it fails only at the end
 	}
+}
+
+func builtProgram(tb testing.TB) string {
+	program := filepath.Join(tb.TempDir(), "headerglass")
+	if out, err := exec.CommandContext(tb.Context(), "go", "build", "-o", program, ".").CombinedOutput(); err != nil { // #nosec G204 -- our own
+		tb.Fatalf("%v: %s", err, out)
+	}
+	return program
+}
+
+func getWhole(address string) (string, error) {
+	resp, err := http.Get(address) // #nosec G107 -- a server of the benchmark's own
+	if err != nil {
+		return "", err
+	}
+	body, err := io.ReadAll(resp.Body)
+	if resp.StatusCode != http.StatusOK {
+		err = errors.New(resp.Status)
+	}
+	return string(body), errors.Join(err, resp.Body.Close())
 }

@@ -10,8 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
-	"io"
-	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
@@ -145,14 +143,6 @@ func decompressAll(tb testing.TB, stored string) float64 {
 	return took
 }
 
-func builtProgram(tb testing.TB) string {
-	program := filepath.Join(tb.TempDir(), "headerglass")
-	if out, err := exec.CommandContext(tb.Context(), "go", "build", "-o", program, ".").CombinedOutput(); err != nil { // #nosec G204 -- our own
-		tb.Fatalf("%v: %s", err, out)
-	}
-	return program
-}
-
 // medians are those of three starts.
 func medians(ask func() (first, later float64)) (first, later float64) {
 	firsts, laters := make([]float64, 3), make([]float64, 3)
@@ -175,18 +165,6 @@ func timeAnswers(tb testing.TB, address string) (first, later float64) {
 		}
 	}
 	return took[0], slices.Sorted(slices.Values(took[1:]))[2]
-}
-
-func getWhole(address string) (string, error) {
-	resp, err := http.Get(address) // #nosec G107 -- a server of the benchmark's own
-	if err != nil {
-		return "", err
-	}
-	body, err := io.ReadAll(resp.Body)
-	if resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return string(body), errors.Join(err, resp.Body.Close())
 }
 
 // serving starts a program, and waits until a path of it answers.
