@@ -296,7 +296,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 		user.click("ClassCastException")
 		user.reads("#explanations", "retries")
 	case "redrive":
-		takeResultPicture(t)
+		t.Run("result", takeResultPicture)
 		user.reads("#cause-list", "was int32")
 		user.click("ClassCastException")
 		user.click("Redrive them as int32…")
@@ -316,17 +316,17 @@ func takeResultPicture(t *testing.T) {
 	defer r.end()
 	user := visit(t, r.site)
 	defer user.leave()
-	noError(t, browsertest.Viewport(user.ctx, 1280, 400, "light"))
 
 	user.reads("#cause-list", "was int32")
 	user.click("ClassCastException")
 	user.click("Redrive them as int32…")
 	user.reads("main", "Try 5")
-	user.click("Try 5 of 120 messages")
+	user.hit("Try 5 of 120 messages")
 	user.reads("#trial", "none came back")
-	user.click("Send the other 115")
+	user.hit("Send the other 115")
 	user.hasFigure("#came-back", "3")
 
+	noError(t, browsertest.Viewport(user.ctx, 1280, 400, "light"))
 	user.pointAt(2, 2)
 	user.saveGuidePicture(guidePrefix + "result")
 }
