@@ -311,7 +311,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 
 // takeResultPicture needs a broker of its own, since the guide's commands redrive the same messages.
 func takeResultPicture(t *testing.T) {
-	r := &guideReader{publishing: startShop(t, "c-100", "c-120", "c-140"), t: t}
+	r := &guideReader{publishing: startShop(t, "c-100", "c-125", "c-140"), t: t}
 	r.startExplorer("headerglass " + guideBroker + " orders.dlq --allow-actions")
 	defer r.end()
 	user := visit(t, r.site)

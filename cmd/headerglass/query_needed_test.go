@@ -48,9 +48,10 @@ func TestParquetAnswersAsJSONLinesDoes(t *testing.T) {
 	t.Parallel()
 	inBodies, err := os.ReadFile("testdata/dotnet/easynetq-default.jsonl")
 	noError(t, err)
+	const withoutBody = `{"properties":{},"payload":"","payload_encoding":"string"}`
 	dir := t.TempDir()
 	rows, lines := filepath.Join(dir, "a.parquet"), filepath.Join(dir, "a.jsonl")
-	asked(t, string(inBodies)+demoLines(1, 200, 0)+string(inBodies), "export", "-", "--out", rows)
+	asked(t, string(inBodies)+demoLines(1, 200, 0)+string(inBodies)+withoutBody, "export", "-", "--out", rows)
 	asked(t, "", "export", rows, "--out", lines)
 
 	questions := [][]string{

@@ -90,6 +90,9 @@ func (c *recount) run(ctx context.Context) error {
 		}
 	case now.Ready > want && c.cameBack != nil:
 		say("%s %s", difference(c.queue, now.Ready, want), c.cameBack.describe(now.Ready-want))
+		if c.read.Consumers > 0 {
+			say("Another consumer of the queue may have requeued messages too.")
+		}
 	case now.Ready > want && c.read.Consumers > 0:
 		say("%s Those have arrived meanwhile, or another consumer has requeued them.", difference(c.queue, now.Ready, want))
 	case now.Ready > want:

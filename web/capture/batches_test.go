@@ -72,13 +72,22 @@ func TestTheFirstDamagedLineEndsReading(t *testing.T) {
 	}
 }
 
-func TestReadingEndsWhenItsCallerHasEnough(t *testing.T) {
+func TestReadingAFileEndsWhenItsCallerHasEnough(t *testing.T) {
 	lines, _ := manyLines(900)
-	for name, f := range fileAndPipe(t, strings.Join(lines, "\n")+"\n{") {
+	lines[2] = line(1, `,"body":"edited"`)
+	want := map[string]uint64{"file": 7, "pipe": 900}
+
+	for name, f := range fileAndPipe(t, strings.Join(lines, "\n")) {
 		a := archive.New(archive.Config{})
 		enough := func() bool { return a.Snapshot().Len() == 7 }
-		if report, err := f.Read(t.Context(), Config{Archive: a, Needed: Needed{Enough: enough}}); err != nil || report.Messages != 7 {
-			t.Errorf("%s: got %d messages and %v, want 7", name, report.Messages, err)
+		report, err := f.Read(t.Context(), Config{Archive: a, Needed: Needed{Enough: enough}})
+		if err != nil || report.Messages != want[name] {
+			t.Errorf("%s: got %d messages and %v, want %d", name, report.Messages, err, want[name])
+		}
+
+		notes := strings.Join(report.Notes(), "\n")
+		if !strings.Contains(notes, "1 message was edited") || strings.Contains(notes, "only the first 7 messages") != (name == "file") {
+			t.Errorf("%s: got the notes %q", name, notes)
 		}
 	}
 }

@@ -210,7 +210,8 @@ type Config struct {
 type Needed struct {
 	// FirstBodies, if positive, allows a format that stores bodies apart to leave out those of all later messages.
 	FirstBodies int
-	// Enough, if set, is asked after each message. If it says yes, Read ends without an error.
+	// Enough, if set, is asked after each message. If it says yes, Read ends without an error. A pipe is read to its
+	// end all the same, or its writer would fail.
 	Enough func() bool
 }
 
@@ -236,6 +237,9 @@ func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 		recorder{archive: cfg.Archive, writer: cfg.Archive.Writer()},
 		keeping{bodyLimit: max(cfg.BodyLimit, 0), most: keep.keptOfStreams(), retention: keep},
 	}
+	if f.at == nil && f.dir == nil {
+		cfg.Enough = nil
+	}
 	if cfg.MustFit || cfg.Enough != nil {
 		var end context.CancelCauseFunc
 		ctx, end = context.WithCancelCause(ctx)
@@ -257,6 +261,7 @@ func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 	err := f.format.input().read(ctx, f, &s, cfg)
 	report := s.Report
 	if errors.Is(context.Cause(ctx), errEnough) {
+		report.stopped = true
 		return report, nil
 	}
 	if errors.Is(context.Cause(ctx), ErrFull) || (cfg.MustFit && errors.Is(err, errBodyMemory)) {

@@ -24,8 +24,9 @@ type Report struct {
 	// its source was searched.
 	Partial bool
 	// Edited messages of a JSON Lines export were changed in the file.
-	Edited uint64
-	edits  *editLog // a pointer keeps Report comparable
+	Edited  uint64
+	edits   *editLog // a pointer keeps Report comparable
+	stopped bool     // the rest of the file was not needed, so all counts are of its beginning
 
 	Packets uint64
 	// Breaks is how often a stream of AMQP frames could not be followed: packets are missing, or
@@ -120,6 +121,9 @@ func (r Report) Notes() []string {
 		"streams are encrypted with TLS and cannot be read")
 	note(r.AMQP10, "stream speaks AMQP 1.0, which has no field tables",
 		"streams speak AMQP 1.0, which has no field tables")
+	if r.stopped && len(notes) > 0 {
+		notes = append(notes, "that covers only the first "+plural.Of(r.Messages, "message")+", since the rest was not needed")
+	}
 	return notes
 }
 

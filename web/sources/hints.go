@@ -161,7 +161,7 @@ func (h *Hinter) sampleBodies(ctx context.Context, v View) {
 		}
 		sample, _ := v.look(ctx, v.set.all, r) // hints can do without
 		for _, m := range sample.Messages {
-			if len(m.Body()) > 0 || m.BodySize() == 0 {
+			if len(m.Body()) > 0 {
 				h.addBody(m)
 			}
 		}
