@@ -142,11 +142,10 @@ func (f *feedLine) rows(from, to uint64, skipped int) {
 	var l listing.List
 	for seq := to; seq > from; seq-- {
 		l.Rows = append(l.Rows, listing.Row{
-			Seq:         seq,
-			Received:    viewtest.Now,
-			RoutingKey:  []byte("<b>live</b>"),
-			HeaderCount: 1,
-			New:         true,
+			Seq:        seq,
+			Received:   viewtest.Now,
+			RoutingKey: []byte("<b>live</b>"),
+			New:        true,
 		})
 	}
 	f.send(map[string]any{
@@ -264,11 +263,11 @@ func TestLiveFeed(t *testing.T) {
 	b.do(chromedp.Evaluate[chromedp.Void](`document.activeElement.blur()`))
 
 	// The strip and the keys follow, unless the reader is in them.
-	strip := viewtest.Render(t, shell.BrokerStrip(source.Status{
+	strip := viewtest.Render(t, shell.StatusStrip(shell.Frame{Broker: source.Status{
 		State: source.Blocked,
 		Name:  "q<1>",
 		Mode:  "drain",
-	}, viewtest.Now))
+	}, Now: viewtest.Now}))
 	feed.send(map[string]any{
 		"t":    "status",
 		"html": strip,

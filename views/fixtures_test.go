@@ -400,40 +400,24 @@ func fixtureRow(r *rand.Rand, seq uint64, at time.Time) listing.Row {
 		"invoices.retry",
 		"device.1af3.telemetry",
 	}
-	names := [][]string{
-		{"x-death", "x-first-death-exchange", "x-first-death-queue", "tenant", "retries"},
-		{"lang", "task", "id", "shadow", "eta", "retries"},
-		{"traceparent", "tracestate", "baggage"},
-		{"__TypeId__", "spring_returned_message"},
-		{"NServiceBus.MessageId", "NServiceBus.EnclosedMessageTypes"},
-		{"tenant"},
-	}
-	k := r.Intn(len(names))
+	// Some numbers are drawn only so that the golden files keep their values.
+	r.Intn(6)
 	row := listing.Row{
-		Seq:         seq,
-		Received:    at,
-		Exchange:    []byte(exchanges[r.Intn(len(exchanges))]),
-		RoutingKey:  []byte(keys[r.Intn(len(keys))]),
-		HeaderCount: len(names[k]) + r.Intn(4),
-		HeaderBytes: 60 + r.Intn(1400),
-		BodyBytes:   uint64(r.Intn(90000)),
-		Keys:        names[k],
-		Redelivered: r.Intn(9) == 0,
-		Damaged:     r.Intn(23) == 0,
-		Duplicates:  r.Intn(17) == 0,
+		Seq:        seq,
+		Received:   at,
+		Exchange:   []byte(exchanges[r.Intn(len(exchanges))]),
+		RoutingKey: []byte(keys[r.Intn(len(keys))]),
 	}
+	r.Intn(4)
+	row.HeaderBytes = 60 + r.Intn(1400)
+	r.Intn(90000)
+	row.Redelivered = r.Intn(9) == 0
+	row.Damaged = r.Intn(23) == 0
+	row.Duplicates = r.Intn(17) == 0
 	if seq == 12338 { // the opened message
 		row.Fingerprint = "4c3kq7zpd2"
 	}
-	if k < 2 {
-		row.Told = []listing.Told{
-			{Name: "died", Value: "rejected", Plain: true}, {Name: "tenant", Value: "acme", Plain: true},
-			{Name: "retries", Value: "3"},
-		}
-	}
-	if r.Intn(30) == 0 {
-		row.NoHeaders, row.Keys, row.Told = true, nil, nil
-	}
+	r.Intn(30)
 	if r.Intn(30) == 0 {
 		row.RoutingKey = bytes.Repeat([]byte("order.created.eu."), 15)
 	}

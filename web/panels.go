@@ -52,7 +52,7 @@ func countMatches(ctx context.Context, req *params.Request, splits bool, limit t
 	if splits && req.Facet != "" {
 		split, _ = query.CompileOperand(req.Facet) // countFacet says what is wrong with it
 	}
-	return req.View.SplitSummary(ctx, omittingNoTime(req.Query), split, limit)
+	return req.View.Summary(ctx, omittingNoTime(req.Query), split, limit)
 }
 
 // omittingNoTime is q as pages count it over time. The API counts every message by its $time.

@@ -269,10 +269,3 @@ func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []
 	found.More = a.Snapshot().Len() - len(found.Messages)
 	return found, nil
 }
-
-// ParseBytes returns the bytes that a file stands for, as /inspect reads it: those that it spells in hex, as a
-// hexdump or in base64, or else its own. ok is false for an export or a capture.
-func ParseBytes(file []byte) (data []byte, ok bool) {
-	data, _, _ = pasted.FromFile(file)
-	return data, !pasted.IsCapture(data)
-}

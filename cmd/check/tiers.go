@@ -72,6 +72,7 @@ func (o options) steps() []step {
 		{"vet", tierQuick, background, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
 		{"static", tierAll, background, "staticcheck", command("go", "tool", "staticcheck", "./...")},
 		{"lint", tierGate, background, "golangci-lint, ESLint and tsc on new files", o.checkLint},
+		{"deadcode", tierGate, background, "a program reaches every function", checkDeadCode},
 		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
 		{"planted", tierAll, background, "the simulations catch each planted bug", checkPlantedBugs},
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
@@ -105,10 +106,8 @@ func (o options) plan() ([]step, error) {
 	steps := o.steps()
 	if o.only != "" {
 		names := strings.Split(o.only, ",")
-		for i, name := range names {
-			if name == "widths" { // a former step: gofmt is all that checks the layout now
-				names[i] = "format"
-			} else if !slices.ContainsFunc(steps, func(s step) bool { return s.name == name }) {
+		for _, name := range names {
+			if !slices.ContainsFunc(steps, func(s step) bool { return s.name == name }) {
 				return nil, fmt.Errorf("there is no step %q; -list names them", name)
 			}
 		}

@@ -25,7 +25,7 @@ func TestPlan(t *testing.T) {
 		{options{bench: true}, "tools bench peers"},
 		{options{brokers: "all", release: true, clients: true}, "tools test lake newest brokers clients release"},
 		{options{fuzzTime: time.Second}, standard + " fuzz"},
-		{options{only: "fuzz,widths,figures"}, "format figures fuzz"},
+		{options{only: "fuzz,format,figures"}, "format figures fuzz"},
 		{options{only: "nothing"}, ""},
 		{options{brokers: "some"}, ""},
 		{options{quick: true, all: true}, ""},

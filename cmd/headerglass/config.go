@@ -25,6 +25,7 @@ type configFile string
 type config struct {
 	top     map[string]any
 	sources []map[string]any
+	spool   spoolKeys // of top
 }
 
 func (f configFile) read() (config, error) {
@@ -42,6 +43,9 @@ func (f configFile) read() (config, error) {
 		}
 		delete(c.top, "source")
 	}
+	if c.top, c.spool, err = cutSpoolKeys(c.top, spoolKeys{}); err != nil {
+		return config{}, f.wrong(err.Error())
+	}
 	return c, nil
 }
 
@@ -56,6 +60,9 @@ func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path, env envir
 	c, err := f.read()
 	if err != nil {
 		return err
+	}
+	if serve, ok := ctx.Selected().Target.Addr().Interface().(*serveCmd); ok {
+		serve.spool = c.spool
 	}
 	var names []string
 	for _, p := range ctx.Path {
@@ -136,7 +143,7 @@ func (f configFile) readings(
 		if name != "" {
 			where = fmt.Sprintf("source %q: ", name)
 		}
-		some, err := f.reading(where, name, table, c.top, kctx, env, complete)
+		some, err := f.reading(where, name, table, c, kctx, env, complete)
 		if err != nil {
 			return nil, err
 		}
@@ -146,7 +153,7 @@ func (f configFile) readings(
 }
 
 func (f configFile) reading(
-	where, name string, table, top map[string]any, kctx *kong.Context, env environment, complete func(*sourceFlags),
+	where, name string, table map[string]any, file config, kctx *kong.Context, env environment, complete func(*sourceFlags),
 ) ([]supervisor.Spec, error) {
 	var flags struct{ sourceFlags }
 	parser, err := newParser(&flags, env)
@@ -157,6 +164,10 @@ func (f configFile) reading(
 	for _, flag := range parser.Model.Flags {
 		names = append(names, flag.Name)
 	}
+	table, spool, err := cutSpoolKeys(table, file.spool)
+	if err != nil {
+		return nil, f.wrong(where + err.Error())
+	}
 	if err := f.known(where, table, append(names, "name")); err != nil {
 		return nil, err
 	}
@@ -165,7 +176,7 @@ func (f configFile) reading(
 	for _, key := range names {
 		value, ok := table[key]
 		if !ok && !slices.Contains(what, key) {
-			value, ok = top[key]
+			value, ok = file.top[key]
 		}
 		if ok {
 			args = append(args, asFlags(key, value)...)
@@ -189,6 +200,7 @@ func (f configFile) reading(
 			}
 		}
 	}
+	flags.spool = spool
 	_, flags.modeGiven = table["mode"]
 	_, flags.holdGiven = table["hold"]
 	complete(&flags.sourceFlags)

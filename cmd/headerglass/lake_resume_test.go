@@ -22,11 +22,11 @@ func lakeRows(t *testing.T, dir string) (rows, distinct int) {
 	bodies := map[string]bool{}
 	for _, name := range names {
 		b, readErr := os.ReadFile(name) // #nosec G304 -- written by the test
-		err = errors.Join(err, readErr, lake.Read(t.Context(), strings.NewReader(string(b)), int64(len(b)), 1<<10,
-			func(r lake.Row) error {
-				rows, bodies[string(r.Body)] = rows+1, true
-				return nil
-			}))
+		_, rowsErr := lake.ReadExport(t.Context(), strings.NewReader(string(b)), int64(len(b)), lake.ReadOptions{BodyLimit: 1 << 10}, func(r lake.Row) error {
+			rows, bodies[string(r.Body)] = rows+1, true
+			return nil
+		})
+		err = errors.Join(err, readErr, rowsErr)
 	}
 	if err != nil {
 		t.Fatal(err)

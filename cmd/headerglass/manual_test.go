@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/static/manual"
 )
 
@@ -53,7 +52,7 @@ func code(s string) string { return "`" + strings.ReplaceAll(s, "|", `\|`) + "`"
 
 func TestManual_GeneratedTablesAreCurrent(t *testing.T) {
 	filters, dialects := "| Filter | Meaning |\n|---|---|\n", "| Dialect | Description |\n|---|---|\n"
-	for _, e := range query.Help() {
+	for _, e := range filterExamples() {
 		filters += fmt.Sprintf("| %s | %s |\n", code(e.Example), cell(e.Meaning))
 	}
 	for _, d := range fieldtable.Dialects() {

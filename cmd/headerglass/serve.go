@@ -23,12 +23,12 @@ type sourceFlags struct {
 	connectionFlags `group:"Broker:"`
 	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE, auto or off. The queue list, queue patterns, --mode copy and some safety checks need the API. See headerglass help sources."`
 	historyFlags    `group:"Storage:"`
-	spoolFlags
 
-	modeGiven      bool // Mode is the user's choice, and not the default
-	holdGiven      bool // the same for Hold
-	seekManagement bool // the management API was neither named nor turned off, so a URL in Management is a guess
-	awaitsBroker   bool // the broker was not up at the start, so sources that need its API wait for it
+	spool          spoolKeys // from --config
+	modeGiven      bool      // Mode is the user's choice, and not the default
+	holdGiven      bool      // the same for Hold
+	seekManagement bool      // the management API was neither named nor turned off, so a URL in Management is a guess
+	awaitsBroker   bool      // the broker was not up at the start, so sources that need its API wait for it
 	stateDir       string
 }
 
@@ -248,6 +248,9 @@ func (c *sourceFlags) config() broker.Config {
 
 // Run shows what is read until a signal arrives.
 func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form urlForm) error {
+	if err := refuseSpoolVariables(std.env); err != nil {
+		return err
+	}
 	c.warnOfIgnoredSpool(std.err)
 	pickImplied := bool(form) && c.applyURLForm()
 	log := c.logger(std.err)

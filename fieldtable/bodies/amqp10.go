@@ -106,13 +106,6 @@ func (v *Value) measure(p, limit int) *SyntaxError {
 	return nil
 }
 
-// Offset returns where the value begins, with its descriptor if it has one. An array's elements
-// share their constructor: there it is where their data begin.
-func (v Value) Offset() int { return v.at }
-
-// End returns the offset after the value's last octet.
-func (v Value) End() int { return v.end }
-
 // Descriptor returns the value that says what v means, such as 0x77 for amqp-value.
 func (v Value) Descriptor() (Value, bool) {
 	if v.descriptor == 0 {
@@ -266,10 +259,6 @@ func (v Value) Items() iter.Seq2[Value, error] {
 		}
 	}
 }
-
-// AppendText appends what a value that is no container says: numbers exactly, text verbatim, octets
-// and decimals in hexadecimal, times as RFC 3339 in UTC where it can write them.
-func (v Value) AppendText(dst []byte) []byte { return v.appendText(dst, v.Raw()) }
 
 // head is the text of v, or more than maxRowText octets of it.
 func (v Value) head() string {

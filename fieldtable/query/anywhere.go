@@ -213,15 +213,6 @@ type Whereabouts struct {
 	Count   uint64
 }
 
-// Whereabouts counts where the messages of the request that match the filter have a text, the most
-// frequent operands first, at most limit. What is nested counts for the header that it lies in.
-// Where ctx ends first, its error comes with what was counted so far.
-func (q *Filter) Whereabouts(
-	ctx context.Context, s archive.Snapshot, r PageRequest, text string, limit int,
-) ([]Whereabouts, error) {
-	return Parts{{q, s, r}}.Whereabouts(ctx, text, limit)
-}
-
 // Whereabouts is [Filter.Whereabouts] in all parts.
 func (p Parts) Whereabouts(ctx context.Context, text string, limit int) (list []Whereabouts, err error) {
 	if text == "" {

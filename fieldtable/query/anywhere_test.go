@@ -135,7 +135,7 @@ func TestWhereabouts(t *testing.T) {
 		{"", "", nil},
 	} {
 		runCase(t, tt.filter, func(t *testing.T) {
-			got, err := compile(t, tt.filter).Whereabouts(context.Background(), s, PageRequest{}, tt.text, 2)
+			got, err := Parts{{compile(t, tt.filter), s, PageRequest{}}}.Whereabouts(context.Background(), tt.text, 2)
 			if err != nil || !reflect.DeepEqual(got, tt.want) {
 				t.Errorf("%v, %v, want %v", got, err, tt.want)
 			}

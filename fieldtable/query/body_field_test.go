@@ -11,11 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
+
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/klauspost/compress/zstd"
 )
 
 func TestBodyFields(t *testing.T) {
@@ -139,7 +140,7 @@ func TestBodyFieldsAreCountedAndSorted(t *testing.T) {
 	all, _ := Compile("")
 	v, _ := CompileOperand("$body.v")
 	for range 3 {
-		facet, err := all.Facet(t.Context(), a.Snapshot(), PageRequest{}, v, 10)
+		facet, err := Parts{{all, a.Snapshot(), PageRequest{}}}.Facet(t.Context(), v, 10)
 		var got []string
 		for _, value := range facet.Values {
 			f, _ := Compile(value.Filter(facet.Operand))
@@ -151,7 +152,7 @@ func TestBodyFieldsAreCountedAndSorted(t *testing.T) {
 			t.Errorf("%q, %v", got, err)
 		}
 		numbers, _ := Compile("$body.v > 0 AND $body.v <> '7'")
-		top, _ := numbers.Top(t.Context(), a.Snapshot(), PageRequest{Limit: 1, Budget: time.Minute}, v, true)
+		top, _, _ := numbers.Sorted(t.Context(), a.Snapshot(), PageRequest{Limit: 1, Budget: time.Minute}, Order{{v, true}}, nil, 0)
 		if first := string(top.Messages[0].Body()); first != `{"v":10.50}` {
 			t.Errorf("the largest is %s", first)
 		}

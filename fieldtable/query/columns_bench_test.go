@@ -71,27 +71,27 @@ func BenchmarkColumns(b *testing.B) {
 		}},
 		{"kinds", func(b *testing.B, s archive.Snapshot) func(PageRequest) (uint64, error) {
 			return func(r PageRequest) (uint64, error) {
-				k, err := compile(b, "").Kinds(context.Background(), s, r, testTime, 40*time.Second, 30)
+				k, err := Parts{{compile(b, ""), s, r}}.Kinds(context.Background(), nil, nil, Axis{testTime, 40 * time.Second, 30})
 				return k.Matched, err
 			}
 		}},
 		{"facet", func(b *testing.B, s archive.Snapshot) func(PageRequest) (uint64, error) {
 			o := operand(b, "tenant")
 			return func(r PageRequest) (uint64, error) {
-				f, err := compile(b, "").Facet(context.Background(), s, r, o, 20)
+				f, err := Parts{{compile(b, ""), s, r}}.Facet(context.Background(), o, 20)
 				return f.With, err
 			}
 		}},
 		{"histogram", func(b *testing.B, s archive.Snapshot) func(PageRequest) (uint64, error) {
 			return func(r PageRequest) (uint64, error) {
-				h, err := compile(b, "tenant = acme").Histogram(context.Background(), s, r, 120, nil, 5)
+				h, err := Parts{{compile(b, "tenant = acme"), s, r}}.Histogram(context.Background(), 120, nil, 5)
 				return h.Matched, err
 			}
 		}},
 		{"histogram-by-value", func(b *testing.B, s archive.Snapshot) func(PageRequest) (uint64, error) {
 			o := operand(b, "tenant")
 			return func(r PageRequest) (uint64, error) {
-				h, err := compile(b, "").Histogram(context.Background(), s, r, 120, o, 5)
+				h, err := Parts{{compile(b, ""), s, r}}.Histogram(context.Background(), 120, o, 5)
 				return h.Matched, err
 			}
 		}},

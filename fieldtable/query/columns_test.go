@@ -136,17 +136,17 @@ func sameAnswers(t *testing.T, s archive.Snapshot, q *Filter, o *Operand, r Page
 	}
 	same("the count", count(r), count(plain))
 	facet := func(r PageRequest) []any {
-		f, err := q.Facet(t.Context(), s, r, o, math.MaxInt)
+		f, err := Parts{{q, s, r}}.Facet(t.Context(), o, math.MaxInt)
 		return []any{f.Values, f.Matched, f.With, f.Other, f.Tags, f.Bounded, f.Damaged, f.Unreadable, err}
 	}
 	same("the facet", facet(r), facet(plain))
 	histogram := func(r PageRequest, split *Operand) []any {
-		h, err := q.Histogram(t.Context(), s, r, 100, split, math.MaxInt)
+		h, err := Parts{{q, s, r}}.Histogram(t.Context(), 100, split, math.MaxInt)
 		return []any{h.Counts, h.Series, h.Other, h.None, h.Start, h.Width, h.Matched, h.Damaged, err}
 	}
 	top := func(r PageRequest, descending bool) []any {
 		r.Limit = min(r.Limit, 20)
-		p, err := q.Top(t.Context(), s, r, o, descending)
+		p, _, err := q.Sorted(t.Context(), s, r, Order{{o, descending}}, nil, 0)
 		return []any{seqs(p.Messages), p.Matched, p.Damaged, p.Unreadable, p.Complete, err}
 	}
 	names := func(r PageRequest) []any {
@@ -155,7 +155,7 @@ func sameAnswers(t *testing.T, s archive.Snapshot, q *Filter, o *Operand, r Page
 	}
 	same("the names", names(r), names(plain))
 	kinds := func(r PageRequest) []any {
-		k, err := q.Kinds(t.Context(), s, r, testTime, time.Minute, 10)
+		k, err := Parts{{q, s, r}}.Kinds(t.Context(), nil, nil, Axis{testTime, time.Minute, 10})
 		return []any{k.Kinds, k.Matched, err}
 	}
 	same("the kinds", kinds(r), kinds(plain))

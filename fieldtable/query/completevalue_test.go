@@ -55,7 +55,7 @@ func TestCompleteValues(t *testing.T) {
 	} {
 		got := "no value"
 		if v, ok := ValueBefore(src, len(src)); ok {
-			f, err := v.Filter.Facet(t.Context(), a.Snapshot(), PageRequest{}, v.Operand, 10)
+			f, err := Parts{{v.Filter, a.Snapshot(), PageRequest{}}}.Facet(t.Context(), v.Operand, 10)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -157,7 +157,7 @@ func TestUnreadableValuesAreCounted(t *testing.T) {
 	n := operand(t, "$body.n")
 	tenant := operand(t, "tenant")
 	for _, r := range []PageRequest{{plain: true, Limit: 5, Budget: time.Hour}, {Limit: 5, Budget: time.Hour}} {
-		f, err := all.Facet(t.Context(), s, r, n, 10)
+		f, err := Parts{{all, s, r}}.Facet(t.Context(), n, 10)
 		if err != nil || f.Unreadable != 300 || f.With != 2400 || f.Damaged != 0 {
 			t.Errorf("values: %d unreadable and %d with a value, want 300 and 2400: %v", f.Unreadable, f.With, err)
 		}

@@ -28,7 +28,7 @@ func TestFacetCountsTheMessagesOfEachElement(t *testing.T) {
 		failedWithTags(func(e *encode.Encoder) { stringArray(e, "tags") }),
 		failedWithTags(func(e *encode.Encoder) { e.Str("tags", "vip") }),
 	)
-	facet, err := compile(t, "").Facet(t.Context(), s, PageRequest{}, operand(t, "tags"), 10)
+	facet, err := Parts{{compile(t, ""), s, PageRequest{}}}.Facet(t.Context(), operand(t, "tags"), 10)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,6 @@ func TestFacetCountsTheMessagesOfEachElement(t *testing.T) {
 	for _, v := range facet.Values {
 		got[v.Text] = v.Count
 		wantCount(t, s, v.Filter("tags"), v.Count)
-		wantCount(t, s, v.Without("tags"), facet.Matched-v.Count)
 	}
 	if want := map[string]uint64{"vip": 2, "eu": 1, "[]": 1}; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

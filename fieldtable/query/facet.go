@@ -75,21 +75,6 @@ func (v FacetValue) Filter(operand string) string {
 	return ""
 }
 
-// Without writes the condition for the messages that do not have this value, those included that
-// have none; "" where Filter writes none.
-func (v FacetValue) Without(operand string) string {
-	is := v.Filter(operand)
-	switch {
-	case is == "":
-		return ""
-	case v.Kind == fieldtable.KindVoid:
-		return operand + " IS NOT NULL"
-	case v.Kind == fieldtable.KindTable || (v.Kind == fieldtable.KindArray && !v.isEmptyArray()):
-		return "NOT " + is
-	}
-	return excluding(operand, is)
-}
-
 const (
 	// maxDistinct is how many values are counted separately, unless more are asked for.
 	maxDistinct = 10_000
@@ -100,13 +85,6 @@ const (
 // AllOrNone is a limit for [Parts.Facet]: list every value, or none if the facet is Bounded. That never takes
 // a second pass.
 const AllOrNone = -1
-
-// Facet counts the values of an operand over all messages that match, and returns
-// the top ones, at most limit. Where ctx ends first its error comes with what was
-// counted so far.
-func (q *Filter) Facet(ctx context.Context, s archive.Snapshot, r PageRequest, o *Operand, limit int) (Facet, error) {
-	return Parts{{q, s, r}}.Facet(ctx, o, limit)
-}
 
 // Facet counts the values of an operand, and returns the most frequent ones, at most limit.
 func (p Parts) Facet(ctx context.Context, o *Operand, limit int) (Facet, error) {

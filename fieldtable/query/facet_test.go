@@ -22,7 +22,7 @@ func operand(t testing.TB, src string) *Operand {
 func TestFacet(t *testing.T) {
 	// Of 300 messages, mod3 is in 100: v0 for 12, 24 … 300, v1 to v3 likewise.
 	s := numbered(300)
-	f, err := compile(t, "").Facet(t.Context(), s, PageRequest{}, operand(t, "mod3"), 3)
+	f, err := Parts{{compile(t, ""), s, PageRequest{}}}.Facet(t.Context(), operand(t, "mod3"), 3)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func TestFacet(t *testing.T) {
 			t.Errorf("value %d: %+v", i, v)
 		}
 	}
-	f, err = compile(t, "mod3 = v1").Facet(t.Context(), s, PageRequest{}, operand(t, "$exchange"), 3)
+	f, err = Parts{{compile(t, "mod3 = v1"), s, PageRequest{}}}.Facet(t.Context(), operand(t, "$exchange"), 3)
 	if err != nil || f.Matched != 25 || f.With != 25 || len(f.Values) != 1 || f.Values[0].Text != "" ||
 		f.Values[0].Tag != 0 {
 		t.Errorf("%+v, %v", f, err)
@@ -46,7 +46,7 @@ func TestFacetTellsTypesApartAndCountsElements(t *testing.T) {
 		e.Array("list", func(e *encode.Encoder) { e.Int32("", 5); e.Str("", "5"); e.Int32("", 5) })
 	})
 	s := archived(archive.Config{}, testMessage{table: table}, testMessage{})
-	f, err := compile(t, "").Facet(t.Context(), s, PageRequest{}, operand(t, "list[*]"), 10)
+	f, err := Parts{{compile(t, ""), s, PageRequest{}}}.Facet(t.Context(), operand(t, "list[*]"), 10)
 	if err != nil || f.Matched != 2 || f.With != 1 || len(f.Values) != 2 {
 		t.Fatalf("%+v, %v", f, err)
 	}
@@ -60,7 +60,7 @@ func TestFacetTellsTypesApartAndCountsElements(t *testing.T) {
 
 func TestFacetIsBounded(t *testing.T) {
 	s := numbered(maxDistinct + 500)
-	f, err := compile(t, "").Facet(t.Context(), s, PageRequest{}, operand(t, "n"), 10)
+	f, err := Parts{{compile(t, ""), s, PageRequest{}}}.Facet(t.Context(), operand(t, "n"), 10)
 	if err != nil || len(f.Values) != 10 || f.Other != f.With-10 {
 		t.Errorf("%d values, %d others of %d, %v", len(f.Values), f.Other, f.With, err)
 	}
@@ -68,7 +68,7 @@ func TestFacetIsBounded(t *testing.T) {
 
 func TestHistogram(t *testing.T) {
 	s := numbered(300) // one a second
-	h, err := compile(t, "n").Histogram(t.Context(), s, PageRequest{}, 61, operand(t, "mod3"), 2)
+	h, err := Parts{{compile(t, "n"), s, PageRequest{}}}.Histogram(t.Context(), 61, operand(t, "mod3"), 2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,14 +89,14 @@ func TestHistogram(t *testing.T) {
 		}
 	}
 	from := testTime.Add(100 * time.Second)
-	h, err = compile(t, "").Histogram(t.Context(), s, PageRequest{
+	h, err = Parts{{compile(t, ""), s, PageRequest{
 		From: from,
 		To:   from.Add(10 * time.Second),
-	}, 120, nil, 0)
+	}}}.Histogram(t.Context(), 120, nil, 0)
 	if err != nil || h.Width != time.Second || h.Matched != 10 || h.Series != nil {
 		t.Errorf("%+v, %v", h, err)
 	}
-	h, err = compile(t, "").Histogram(t.Context(), archived(archive.Config{}), PageRequest{}, 120, nil, 0)
+	h, err = Parts{{compile(t, ""), archived(archive.Config{}), PageRequest{}}}.Histogram(t.Context(), 120, nil, 0)
 	if err != nil || h.Matched != 0 || len(h.Counts) != 0 {
 		t.Errorf("%+v, %v", h, err)
 	}
@@ -172,11 +172,11 @@ func TestFacetDrift(t *testing.T) {
 		testMessage{table: encode.Table(func(e *encode.Encoder) { e.Int32("retries", 2) })},
 		testMessage{table: encode.Table(func(e *encode.Encoder) { e.Str("retries", "1") })},
 	)
-	f, err := compile(t, "").Facet(t.Context(), s, PageRequest{}, operand(t, "retries"), 1)
+	f, err := Parts{{compile(t, ""), s, PageRequest{}}}.Facet(t.Context(), operand(t, "retries"), 1)
 	if err != nil || len(f.Tags) != 2 || f.Tags['I'] != 2 || f.Tags['S'] != 1 {
 		t.Errorf("%v, %v", f.Tags, err)
 	}
-	f, err = compile(t, "").Facet(t.Context(), s, PageRequest{}, operand(t, "$size"), 1)
+	f, err = Parts{{compile(t, ""), s, PageRequest{}}}.Facet(t.Context(), operand(t, "$size"), 1)
 	if err != nil || len(f.Tags) != 0 {
 		t.Errorf("$size: %v, %v", f.Tags, err)
 	}
@@ -213,7 +213,7 @@ func TestFacetValuesFilter(t *testing.T) {
 	}
 	s := archived(archive.Config{}, messages...)
 	for _, name := range []string{"k", "$exchange", "$size", "$redelivered", "$received"} {
-		f, err := compile(t, "").Facet(t.Context(), s, PageRequest{}, operand(t, name), 100)
+		f, err := Parts{{compile(t, ""), s, PageRequest{}}}.Facet(t.Context(), operand(t, name), 100)
 		if err != nil || len(f.Values) < 2 {
 			t.Fatalf("%s: %+v, %v", name, f, err)
 		}
@@ -225,11 +225,6 @@ func TestFacetValuesFilter(t *testing.T) {
 			n, err := compile(t, v.Filter(name)).Count(t.Context(), s, PageRequest{})
 			if err != nil || n.Matched != want {
 				t.Errorf("%s: %d messages, want %d, %v", v.Filter(name), n.Matched, want, err)
-			}
-			// The others, those without a value among them.
-			n, err = compile(t, v.Without(name)).Count(t.Context(), s, PageRequest{})
-			if err != nil || n.Matched != 40-want {
-				t.Errorf("%s: %d messages, want %d, %v", v.Without(name), n.Matched, 40-want, err)
 			}
 		}
 	}

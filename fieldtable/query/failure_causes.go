@@ -129,12 +129,6 @@ const (
 	maxPublisherName = 80
 )
 
-// Causes groups the failed messages that match. If ctx ends first, its error comes with what was
-// counted so far.
-func (q *Filter) Causes(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Causes, error) {
-	return Parts{{q, s, r}}.Causes(ctx, nil, axis, 0)
-}
-
 // Causes groups the failed messages into at most 1,000 groups, or limit if that is more. With an operand,
 // it groups them by its values instead; a message whose value is unreadable, long, a table or an array is in none.
 func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (Causes, error) {

@@ -29,7 +29,7 @@ func failedMessages() archive.Snapshot {
 func TestCausesAreSelectedByTheirFilters(t *testing.T) {
 	s := failedMessages()
 	axis := Axis{Start: time.Unix(1_796_115_600, 0), Width: time.Hour, Bars: 2}
-	causes, err := compile(t, "").Causes(t.Context(), s, PageRequest{}, axis)
+	causes, err := Parts{{compile(t, ""), s, PageRequest{}}}.Causes(t.Context(), nil, axis, 0)
 	if err != nil || causes.Matched != 7000 || causes.Failed != 6000 || len(causes.Groups) != 6 {
 		t.Fatalf("%v: %+v", err, causes)
 	}

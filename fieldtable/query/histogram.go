@@ -41,22 +41,6 @@ const (
 	maxSeries = 200
 )
 
-// Histogram counts all messages that match by the time of their receipt, in at
-// most bars bars, over From to To or else over what the snapshot holds. Where split
-// is not nil, the bars are also split by its first value, with the given number of
-// most frequent values told apart. Where ctx ends first its error comes with what was counted
-// so far.
-func (q *Filter) Histogram(
-	ctx context.Context,
-	s archive.Snapshot,
-	r PageRequest,
-	bars int,
-	split *Operand,
-	series int,
-) (Histogram, error) {
-	return Parts{{q, s, r}}.Histogram(ctx, bars, split, series)
-}
-
 // Histogram is [Filter.Histogram] over the time that all parts cover.
 func (p Parts) Histogram(ctx context.Context, bars int, split *Operand, series int) (Histogram, error) {
 	var h Histogram

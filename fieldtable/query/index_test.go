@@ -120,7 +120,7 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 	describe := func(l Timeline) string { return fmt.Sprint(l.Count, l.First.UnixNano(), l.Last.UnixNano(), l.Bars) }
 	answer := func(r PageRequest) map[any]string {
 		all, _, errTimeline := q.Timeline(t.Context(), s, r, axis)
-		causes, errCauses := q.Causes(t.Context(), s, r, axis)
+		causes, errCauses := Parts{{q, s, r}}.Causes(t.Context(), nil, axis, 0)
 		r.Limit = 100 // more than the index has of a segment
 		sorted, _, errSorted := q.Sorted(t.Context(), s, r, Order{{operand(t, "$size"), true}, {operand(t, "$routing_key"), false}}, nil, 0)
 		got := map[any]string{"all": fmt.Sprint(describe(all), causes.Matched, causes.Failed, causes.Other,

@@ -76,16 +76,6 @@ type Kinds struct {
 // maxKinds is how many kinds are listed.
 const maxKinds = 4096
 
-// Kinds tells the messages that match apart by who published them, where to, as what, and by the
-// layout of their headers. It reads what columns do not tell. Bars of this width, n of them, begin
-// at start; a message before or after them is in none. Where ctx ends first its error comes with
-// what was counted so far.
-func (q *Filter) Kinds(
-	ctx context.Context, s archive.Snapshot, r PageRequest, start time.Time, width time.Duration, n int,
-) (Kinds, error) {
-	return Parts{{q, s, r}}.Kinds(ctx, nil, nil, Axis{start, width, n})
-}
-
 // Kinds groups the messages of two sides by kind. The second side may be empty; its parts are numbered after
 // those of p. The times of a kind are those in the operand clock, or of receipt if clock is nil.
 func (p Parts) Kinds(ctx context.Context, second Parts, clock *Operand, axis Axis) (Kinds, error) {

@@ -38,8 +38,7 @@ func kindsOf(cfg archive.Config) archive.Snapshot {
 }
 
 func TestKinds(t *testing.T) {
-	k, err := compile(t, "").Kinds(t.Context(), kindsOf(archive.Config{MaxBytes: 1 << 20}), PageRequest{},
-		testTime.Truncate(time.Second), 50*time.Second, 2)
+	k, err := Parts{{compile(t, ""), kindsOf(archive.Config{MaxBytes: 1 << 20}), PageRequest{}}}.Kinds(t.Context(), nil, nil, Axis{testTime.Truncate(time.Second), 50 * time.Second, 2})
 	if err != nil || !k.Complete || k.Matched != 100 || k.Other != 0 || len(k.Kinds) != 3 {
 		t.Fatalf("%+v, %v", k, err)
 	}
@@ -65,8 +64,7 @@ func TestKinds(t *testing.T) {
 			t.Errorf("kind %d: %+v, %v", i, got, got.Shape.Fields)
 		}
 	}
-	k, err = compile(t, "retries > 50").Kinds(t.Context(), kindsOf(archive.Config{MaxBytes: 1 << 20}), PageRequest{},
-		testTime, time.Second, 0)
+	k, err = Parts{{compile(t, "retries > 50"), kindsOf(archive.Config{MaxBytes: 1 << 20}), PageRequest{}}}.Kinds(t.Context(), nil, nil, Axis{testTime, time.Second, 0})
 	if err != nil || k.Matched != 15 || len(k.Kinds) != 1 {
 		t.Errorf("%+v, %v", k, err)
 	}
@@ -79,11 +77,11 @@ func TestKindsByColumns(t *testing.T) {
 		t.Fatal("nothing is sealed")
 	}
 	for _, filter := range []string{"", "retries", "NOT tenant = t3", "$app_id IS NULL"} {
-		read, err := compile(t, filter).Kinds(t.Context(), s, PageRequest{plain: true}, testTime, time.Minute, 2)
+		read, err := Parts{{compile(t, filter), s, PageRequest{plain: true}}}.Kinds(t.Context(), nil, nil, Axis{testTime, time.Minute, 2})
 		if err != nil {
 			t.Fatal(err)
 		}
-		told, err := compile(t, filter).Kinds(t.Context(), s, PageRequest{}, testTime, time.Minute, 2)
+		told, err := Parts{{compile(t, filter), s, PageRequest{}}}.Kinds(t.Context(), nil, nil, Axis{testTime, time.Minute, 2})
 		if err != nil || !reflect.DeepEqual(told.Kinds, read.Kinds) {
 			t.Errorf("%s: columns tell %+v, messages %+v, %v", filter, told.Kinds, read.Kinds, err)
 		}

@@ -3,34 +3,11 @@ package query
 import (
 	"bytes"
 	"cmp"
-	"slices"
 	"strconv"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
-
-// Sort puts messages, read under dialect d, in the order of an operand's values: numbers and times
-// as < has them, floats by the digits shown, text by its first 1,024 bytes. Different types stand
-// one after the other: void, booleans, numbers and times, text and octets, tables and arrays.
-// Messages that compare equal keep their order; those without a value come last either way.
-func Sort(messages []archive.Message, by *Operand, descending bool, d *fieldtable.Dialect) []archive.Message {
-	type row struct {
-		message archive.Message
-		key     sortKey
-	}
-	rows := make([]row, len(messages))
-	var scratch Scratch
-	for i, m := range messages {
-		rows[i] = row{m, by.sortKey(m, d, &scratch)}
-	}
-	slices.SortStableFunc(rows, func(a, b row) int { return a.key.order(&b.key, descending) })
-	sorted := make([]archive.Message, len(rows))
-	for i := range rows {
-		sorted[i] = rows[i].message
-	}
-	return sorted
-}
 
 // sortKey is a value as Sort compares it.
 type sortKey struct {

@@ -23,10 +23,10 @@ func TestSortTimesOfReceipt(t *testing.T) {
 	}
 	s := archived(archive.Config{}, messages...)
 	stored := slices.Collect(s.Forward(0))
-	if got := seqs(Sort(stored, operand(t, "$received"), false, nil)); !slices.Equal(got, []uint64{1, 2, 3, 4}) {
+	if got := seqs(sortedBy(stored, operand(t, "$received"), false, nil)); !slices.Equal(got, []uint64{1, 2, 3, 4}) {
 		t.Errorf("rising: %d", got)
 	}
-	if got := seqs(Sort(stored, operand(t, "$received"), true, nil)); !slices.Equal(got, []uint64{4, 3, 2, 1}) {
+	if got := seqs(sortedBy(stored, operand(t, "$received"), true, nil)); !slices.Equal(got, []uint64{4, 3, 2, 1}) {
 		t.Errorf("falling: %d", got)
 	}
 }
@@ -67,8 +67,8 @@ func TestSortAgreesWithLess(t *testing.T) {
 
 func agreesWithLess(t *testing.T, r *rand.Rand, messages []archive.Message, src string, d *fieldtable.Dialect) (n int) {
 	o := operand(t, src)
-	sorted := Sort(messages, o, false, d)
-	rising, falling := places(sorted), places(Sort(sorted, o, true, d))
+	sorted := sortedBy(messages, o, false, d)
+	rising, falling := places(sorted), places(sortedBy(sorted, o, true, d))
 	var scratch Scratch
 	for range 80 {
 		b := messages[r.Intn(len(messages))]
@@ -180,9 +180,9 @@ func TestTopIsTheFirstOfAllSorted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := seqs(Sort(page.Messages, by, descending, nil))
+		want := seqs(sortedBy(page.Messages, by, descending, nil))
 		want = want[:min(len(want), req.Limit)]
-		got, err := q.Top(t.Context(), s, req, by, descending)
+		got, _, err := q.Sorted(t.Context(), s, req, Order{{by, descending}}, nil, 0)
 		if err != nil || !slices.Equal(seqs(got.Messages), want) || got.Next != 0 {
 			t.Fatalf("%s by %s, falling %v: %d, want %d; %v", q, by, descending, seqs(got.Messages), want, err)
 		}
@@ -190,4 +190,26 @@ func TestTopIsTheFirstOfAllSorted(t *testing.T) {
 			t.Fatalf("%s by %s: %d matched, %d damaged, complete %v", q, by, got.Matched, got.Damaged, got.Complete)
 		}
 	}
+}
+
+// sortedBy puts messages, read under dialect d, in the order of an operand's values: numbers and times
+// as < has them, floats by the digits shown, text by its first 1,024 bytes. Different types stand
+// one after the other: void, booleans, numbers and times, text and octets, tables and arrays.
+// Messages that compare equal keep their order; those without a value come last either way.
+func sortedBy(messages []archive.Message, by *Operand, descending bool, d *fieldtable.Dialect) []archive.Message {
+	type row struct {
+		message archive.Message
+		key     sortKey
+	}
+	rows := make([]row, len(messages))
+	var scratch Scratch
+	for i, m := range messages {
+		rows[i] = row{m, by.sortKey(m, d, &scratch)}
+	}
+	slices.SortStableFunc(rows, func(a, b row) int { return a.key.order(&b.key, descending) })
+	sorted := make([]archive.Message, len(rows))
+	for i := range rows {
+		sorted[i] = rows[i].message
+	}
+	return sorted
 }

@@ -262,23 +262,6 @@ func (q *Filter) Searched() (text string, ok bool) {
 	return texts[0], true
 }
 
-// AsTyped returns what a search box shows for a filter: the text of a [Search] if that is [PlainText], else the filter.
-func AsTyped(filter string) string {
-	if !strings.HasPrefix(filter, "anywhere(") {
-		return filter
-	}
-	q, err := Compile(filter)
-	if err != nil || !q.NamesBody() {
-		return filter
-	}
-
-	searched, _ := q.Searched()
-	if text, ok := PlainText(searched, nil); ok && text == searched {
-		return text
-	}
-	return filter
-}
-
 // sentenceNotes are for a sentence that happens to be a valid filter, such as "not found" or "Error: timeout".
 func (q *Filter) sentenceNotes(e Evidence) []Note {
 	written := strings.TrimSpace(e.Written)

@@ -157,8 +157,8 @@ func TestPanelsFetchNoSegment(t *testing.T) {
 	} {
 		q := compile(t, filter)
 		names, err1 := q.Names(t.Context(), s, PageRequest{})
-		bars, err2 := q.Histogram(t.Context(), s, PageRequest{}, 120, nil, 0)
-		kinds, err3 := q.Kinds(t.Context(), s, PageRequest{}, testTime, time.Hour, 10)
+		bars, err2 := Parts{{q, s, PageRequest{}}}.Histogram(t.Context(), 120, nil, 0)
+		kinds, err3 := Parts{{q, s, PageRequest{}}}.Kinds(t.Context(), nil, nil, Axis{testTime, time.Hour, 10})
 		if err := errors.Join(err1, err2, err3); err != nil || names.Matched != want.matched ||
 			names.Damaged != want.damaged || bars.Matched != want.matched || kinds.Matched != want.matched {
 			t.Errorf("%s: %d, %d and %d match, %d damaged, want %v: %v", filter, names.Matched, bars.Matched,
@@ -175,7 +175,7 @@ func TestTopByTimeFetchesTheEndOnly(t *testing.T) {
 	a, d := shelvedOrders(20_000)
 	for descending, want := range map[bool][]uint64{false: {8, 18}, true: {19_998, 19_988}} {
 		r := PageRequest{Limit: 2, Budget: time.Hour}
-		p, err := compile(t, "tenant = t7").Top(t.Context(), a.Snapshot(), r, operand(t, "$received"), descending)
+		p, _, err := compile(t, "tenant = t7").Sorted(t.Context(), a.Snapshot(), r, Order{{operand(t, "$received"), descending}}, nil, 0)
 		if n := d.fetched.Swap(0); err != nil || !slices.Equal(seqs(p.Messages), want) || p.Matched != 2000 || n > 1 {
 			t.Errorf("%v of %d, want %v; %d segments are fetched: %v", seqs(p.Messages), p.Matched, want, n, err)
 		}
@@ -186,7 +186,7 @@ func TestTopByTimeFetchesTheEndOnly(t *testing.T) {
 func TestTopKeepsNoSegment(t *testing.T) {
 	a, _ := shelvedOrders(20_000)
 	r := PageRequest{Budget: time.Hour, Before: a.Stats().Away}
-	p, err := compile(t, "").Top(t.Context(), a.Snapshot(), r, operand(t, "rank"), false)
+	p, _, err := compile(t, "").Sorted(t.Context(), a.Snapshot(), r, Order{{operand(t, "rank"), false}}, nil, 0)
 	if err != nil || len(p.Messages) != 100 {
 		t.Fatal(len(p.Messages), err)
 	}

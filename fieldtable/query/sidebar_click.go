@@ -119,15 +119,6 @@ func (c Choices) Operands() (operands []string) {
 	return operands
 }
 
-// Without returns the filter without the choices of these operands.
-func (c Choices) Without(operands ...string) string {
-	var places []int
-	for _, operand := range operands {
-		places = append(places, c.of(operand).places...)
-	}
-	return c.replacing(places, nil)
-}
-
 // Chosen returns the operands that have a choice or a range, such as amount >= 100.
 func (c Choices) Chosen() []string {
 	operands := c.Operands()

@@ -81,7 +81,6 @@ func conditionsMatch(t *testing.T, encoded []byte, d *fieldtable.Dialect) {
 			unit: d.TimestampUnit(),
 		}
 		check(v.Filter(path), Yes)
-		check(v.Without(path), No)
 		if a, ok := f.Value.Array(); ok {
 			i := 0
 			for item, err := range a.All() {
@@ -163,15 +162,6 @@ func TestPropertyConditions(t *testing.T) {
 					t.Errorf("%s: %v", not, got)
 				}
 			})
-		}
-	}
-}
-
-func TestHelpCompiles(t *testing.T) {
-	for _, h := range Help() {
-		q := compile(t, h.Example)
-		if strings.TrimSpace(h.Meaning) == "" {
-			t.Errorf("%s has no meaning", q)
 		}
 	}
 }

@@ -11,23 +11,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
-// Top returns the messages that come first of all that match when they are put in the order of an
-// operand's values, which is that of Sort; of equal ones, the newest first. Limit and PageBytes
-// bound them. It reads on all cores. Where Budget is used up, the page has the first of those that
-// were looked at and is not Complete. There is nothing to go on with: Next is 0.
-func (q *Filter) Top(
-	ctx context.Context, s archive.Snapshot, r PageRequest, by *Operand, descending bool,
-) (Page, error) {
-	if by.text == "$seq" { // the order that they are kept in
-		r.Ascending = !descending
-		page, err := q.Page(ctx, s, r)
-		page.Next = 0
-		return page, err
-	}
-	page, _, err := q.Sorted(ctx, s, r, Order{{by, descending}}, nil, 0)
-	return page, err
-}
-
 // Sorted is Top for an order of one or more terms, a page at a time. If after is not nil, the page
 // starts with the messages that have the same keys and a sequence number below tie, followed by
 // those that sort after it. more reports whether further matches may follow the page.

@@ -120,16 +120,3 @@ func (b Broker) Facts(queueType string) []string {
 	}
 	return says
 }
-
-// Keeps reports whether queues of this type are known to deliver header tables as they were
-// published.
-func (b Broker) Keeps(queueType string) bool {
-	_, known := b.release()
-	switch b.Product {
-	case BrokerJ:
-		return true
-	case RabbitMQ:
-		return known && queueType == "classic" && !b.AtLeast(3, 13)
-	}
-	return false
-}

@@ -55,25 +55,3 @@ func TestFactsFollowTheVersion(t *testing.T) {
 		t.Error("nothing about LavinMQ")
 	}
 }
-
-func TestKeeps(t *testing.T) {
-	for _, tt := range []struct {
-		broker Broker
-		queue  string
-		want   bool
-	}{
-		{Broker{RabbitMQ, "3.10.8"}, "classic", true},
-		{Broker{RabbitMQ, "3.10.8"}, "quorum", false},
-		{Broker{RabbitMQ, "3.10.8"}, "", false},
-		{Broker{RabbitMQ, "3.13.0"}, "classic", false},
-		{Broker{RabbitMQ, ""}, "classic", false},
-		{Broker{BrokerJ, "10.1.0"}, "", true},
-		{Broker{}, "classic", false},
-	} {
-		t.Run(tt.broker.Product+" "+tt.broker.Version+" "+tt.queue, func(t *testing.T) {
-			if got := tt.broker.Keeps(tt.queue); got != tt.want {
-				t.Error(got)
-			}
-		})
-	}
-}

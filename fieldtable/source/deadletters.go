@@ -1,7 +1,5 @@
 package source
 
-import "slices"
-
 // DeadLetters is what a broker's management API tells about its dead-letter queues.
 type DeadLetters struct {
 	// Queues are all dead-letter queues, the fullest first.
@@ -49,9 +47,4 @@ func (q DeadLetterQueue) Growth() int64 {
 		return 0
 	}
 	return q.Depth() - q.Depths[0]
-}
-
-// Holding returns the queues that hold messages, or may.
-func (d DeadLetters) Holding() []DeadLetterQueue {
-	return slices.DeleteFunc(slices.Clone(d.Queues), func(q DeadLetterQueue) bool { return q.Depth() == 0 && !q.DepthUnknown })
 }

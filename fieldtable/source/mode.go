@@ -15,9 +15,6 @@ const (
 	Relayed Mode = "relay"
 )
 
-// Modes returns all of them.
-func Modes() []Mode { return []Mode{Peek, Drain, Copy, Stream, Replay, Demo, Relayed} }
-
 // AtBroker reports whether a broker is read that belongs to somebody.
 func (m Mode) AtBroker() bool {
 	switch m {

@@ -42,7 +42,4 @@ func TestModes(t *testing.T) {
 			}
 		})
 	}
-	if n := len(Modes()); n != 7 {
-		t.Errorf("%d modes", n)
-	}
 }

@@ -8,29 +8,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// AppendMessage appends a message, its header table read under d:
-//
-//	{"seq":1,"source":"orders","received":"2026-11-29T10:00:00.000000000Z","delivery_tag":1,"redelivered":false,
-//	"consumer_tag":"c","exchange":"","routing_key":"q","properties":{…},"properties_error":null,
-//	"dialect":"lenient","headers":{"fields":[…],"error":null},"header_bytes":4,
-//	"content_header_bytes":18,"body_bytes":0,"body_kept":0,"damaged":false,"duplicates":false}
-//
-// A message that came otherwise than by basic.deliver has the "method": publish, get-ok or return.
-//
-// Texts are as AppendOctets writes them; properties are named as in the specification of class
-// basic, an octet is a number, a timestamp as one of a table; properties_error says where the
-// content header ends early; headers is null where there is no table. What a message was stored
-// without is listed in "redacted".
-func AppendMessage(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
-	return append((*stream)(nil).message(dst, m, d), '}')
-}
-
-// AppendWhole is AppendMessage with the octets that a message can be made again from, in
-// "content_header_base64" and "body_base64", and a Checksum of each. A Message reads it.
-func AppendWhole(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
-	return (*stream)(nil).whole(dst, m, d)
-}
-
 func (out *stream) whole(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
 	dst = out.message(dst, m, d)
 	dst = appendChecksum(AppendMember(dst, "content_header_checksum"), HeaderChecksum(m.Header().Payload()))
@@ -71,7 +48,7 @@ func (out *stream) message(dst []byte, m archive.Message, d *fieldtable.Dialect)
 	return dst
 }
 
-// AppendReadable appends the members of AppendMessage from properties to headers, after a comma.
+// AppendReadable appends the members of WriteMessage from properties to headers, after a comma.
 func AppendReadable(dst []byte, h wire.ContentHeader, d *fieldtable.Dialect) []byte {
 	return (*stream)(nil).readable(dst, h, d)
 }

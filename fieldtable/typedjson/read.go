@@ -10,7 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// Message is what AppendWhole or AppendMessage wrote, as far as it is needed to make the message
+// Message is what WriteWhole or WriteMessage wrote, as far as it is needed to make the message
 // again; encoding/json reads it. What follows from the octets of the content header, such as the
 // headers, is not looked at.
 type Message struct {

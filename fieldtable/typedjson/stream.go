@@ -10,7 +10,21 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
-// WriteMessage writes what AppendMessage appends, in pieces: what is in memory does not grow with
+// WriteMessage writes a message, its header table read under d:
+//
+//	{"seq":1,"source":"orders","received":"2026-11-29T10:00:00.000000000Z","delivery_tag":1,"redelivered":false,
+//	"consumer_tag":"c","exchange":"","routing_key":"q","properties":{…},"properties_error":null,
+//	"dialect":"lenient","headers":{"fields":[…],"error":null},"header_bytes":4,
+//	"content_header_bytes":18,"body_bytes":0,"body_kept":0,"damaged":false,"duplicates":false}
+//
+// A message that came otherwise than by basic.deliver has the "method": publish, get-ok or return.
+//
+// Texts are as AppendOctets writes them; properties are named as in the specification of class
+// basic, an octet is a number, a timestamp as one of a table; properties_error says where the
+// content header ends early; headers is null where there is no table. What a message was stored
+// without is listed in "redacted".
+//
+// It writes in pieces: what is in memory does not grow with
 // the message. It may begin with what is in buf and returns memory to be used again. more is what
 // the object ends with, members that begin with a comma; nil: none.
 func WriteMessage(w io.Writer, buf []byte, m archive.Message, d *fieldtable.Dialect, more []byte) ([]byte, error) {
@@ -18,27 +32,11 @@ func WriteMessage(w io.Writer, buf []byte, m archive.Message, d *fieldtable.Dial
 	return out.end(append(append(out.message(buf, m, d), more...), '}'))
 }
 
-// WriteWhole is WriteMessage of what AppendWhole appends.
+// WriteWhole is WriteMessage with the octets that a message can be made again from, in
+// "content_header_base64" and "body_base64", and a Checksum of each. A Message reads it.
 func WriteWhole(w io.Writer, buf []byte, m archive.Message, d *fieldtable.Dialect) ([]byte, error) {
 	out := &stream{w: w}
 	return out.end(out.whole(buf, m, d))
-}
-
-// WriteValue is WriteMessage of what AppendValue appends.
-func WriteValue(w io.Writer, buf []byte, v fieldtable.Value) ([]byte, error) {
-	out := &stream{w: w}
-	var s fieldtable.Scanner
-	switch v.Kind() {
-	case fieldtable.KindTable:
-		t, _ := v.Table()
-		s, buf = t.Scan(), append(buf, `{"fields":[`...)
-	case fieldtable.KindArray:
-		a, _ := v.Array()
-		s, buf = a.Scan(), append(buf, `{"items":[`...)
-	default:
-		return out.end(out.scalar(buf, v))
-	}
-	return out.end(out.elements(buf, &s))
 }
 
 const (

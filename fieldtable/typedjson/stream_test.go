@@ -81,16 +81,6 @@ func TestStreamsWriteWhatIsAppended(t *testing.T) {
 					t.Errorf("%d bytes were written at once", w.most)
 				}
 			}
-			headers, _ := m.HeaderTable()
-			table := fieldtable.View(headers, d).Scan()
-			for table.Next() {
-				v := table.Field().Value
-				var w largest
-				if _, err := typedjson.WriteValue(&w, nil, v); err != nil ||
-					w.String() != string(typedjson.AppendValue(nil, v)) {
-					t.Fatalf("a value of tag %c differs: %v", v.Tag(), err)
-				}
-			}
 		})
 	}
 }

@@ -26,8 +26,6 @@ type Choice struct {
 	// Filter is that of the list, with its time range. Matches counts its messages.
 	Filter  string
 	Matches uint64
-	// Deprecated: Rows are not rendered, because messages are chosen in the list.
-	Rows []Row
 	// Chosen has the fields m, if they select the messages. OnlySeq is the number of the message, if that is only one.
 	Chosen  []string
 	OnlySeq uint64
@@ -52,14 +50,6 @@ type Selection struct {
 	Obstacle string
 	// Withheld says that the filter reads what the explorer has not stored. No command is offered then either.
 	Withheld bool
-}
-
-// Row is an element of Choice.Rows.
-//
-// Deprecated: Messages are chosen in the list.
-type Row struct {
-	Seq       uint64
-	ID, Cause string
 }
 
 // Job is the page of a planned, running or ended action.

@@ -259,9 +259,6 @@ func (l Links) stay() (string, State) {
 	return l.message(&q, l.Open), q
 }
 
-// AddColumn is the current page with one more column, unless it has that one.
-func (l Links) AddColumn(path string) string { return l.AddColumns()(path) }
-
 // AddColumns is AddColumn for many columns.
 func (l Links) AddColumns() func(path string) string {
 	at, q := l.stay()

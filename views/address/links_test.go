@@ -27,7 +27,7 @@ func TestStateIsKeptInLinks(t *testing.T) {
 		{"live", l.GoLive(), "/?cols=b&facet=c&limit=20&q=a&tz=Europe%2FBerlin"},
 		{"message", l.Message(Key{Seq: 3}), "/m/3?cols=b&damaged=1&facet=c&limit=20&q=a&sort=b%3Adesc&tz=Europe%2FBerlin"},
 		{"decided only", l.Undecided(false), "/?cols=b&facet=c&limit=20&q=a&sort=b%3Adesc&tz=Europe%2FBerlin"},
-		{"the same column again", l.AddColumn("b"), l.List()},
+		{"the same column again", l.AddColumns()("b"), l.List()},
 		{"summary", l.Summary(), "/summary?cols=b&damaged=1&facet=c&limit=20&q=a&sort=b%3Adesc&tz=Europe%2FBerlin"},
 		{"onward", l.Onward("12", 3), "/onward?before=12&cols=b&damaged=1&facet=c&limit=20&q=a&sort=b%3Adesc&tz=Europe%2FBerlin&have=3"},
 	} {
@@ -198,7 +198,7 @@ func TestLinks(t *testing.T) {
 		{"live", l.Live(), "/explore/live?q=a+%3D+1&tz=Europe%2FBerlin"},
 		{"filter", l.Filter(""), "/explore/?tz=Europe%2FBerlin"},
 		{"and", l.And("b"), "/explore/?q=a+%3D+1+AND+b&tz=Europe%2FBerlin"},
-		{"column", l.AddColumn("x"), "/explore/?before=100&cols=x&q=a+%3D+1&tz=Europe%2FBerlin"},
+		{"column", l.AddColumns()("x"), "/explore/?before=100&cols=x&q=a+%3D+1&tz=Europe%2FBerlin"},
 		{"a message beside all", all.Message(Key{Source: "orders", Seq: 7}), "/s/orders/m/7?all=1&before=~AQ&q=b"},
 		{"one beside its own list", one.Message(Key{Source: "orders", Seq: 7}), "/s/orders/m/7?q=b"},
 		{"a page of one", one.Older("7"), "/s/orders/?before=7&q=b"},
@@ -207,12 +207,12 @@ func TestLinks(t *testing.T) {
 		{"its counts", one.Summary(), "/s/orders/summary?q=b"},
 		{"from one to all", one.OfSource(""), "/?q=b"},
 		{"from all to one", all.OfSource("orders"), "/s/orders/?q=b"},
-		{"a column beside all", beside.AddColumn("x"), "/s/orders/m/7?all=1&before=~AQ&cols=x&q=b"},
+		{"a column beside all", beside.AddColumns()("x"), "/s/orders/m/7?all=1&before=~AQ&cols=x&q=b"},
 		{"bytes of one of several", all.Download(Key{Source: "orders", Seq: 7}, "body.bin"), "/s/orders/m/7/body.bin"},
 		{"its JSON", all.JSON(Key{Source: "orders", Seq: 7}), "/s/orders/api/messages/7"},
 		{"two of several", all.Diff(Key{Source: "orders", Seq: 7}, Key{Source: "dlq", Seq: 1}), "/diff?m=orders%3A7&m=dlq%3A1"},
 		{"root", Links{}.Message(Key{Seq: 7}), "/m/7"},
-		{"column beside a message", open.AddColumn("x"), "/m/7?at=4&before=100&cols=x"},
+		{"column beside a message", open.AddColumns()("x"), "/m/7?at=4&before=100&cols=x"},
 		{"no column beside a message", open.DropColumn("x"), "/m/7?at=4&before=100"},
 		{"order beside a message", open.Sort(Sort{Path: "x"}), "/m/7?at=4&sort=x%3Aasc"},
 		{"values beside a message", open.Facet("x"), "/m/7?at=4&before=100&facet=x"},
@@ -228,7 +228,7 @@ func TestLinks(t *testing.T) {
 	if got := two.DropColumn("a"); got != "/?cols=b" {
 		t.Errorf("drop: %s", got)
 	}
-	if two.AddColumn("c"); len(two.State.Columns) != 2 {
+	if two.AddColumns()("c"); len(two.State.Columns) != 2 {
 		t.Error("a link changes the page it is on")
 	}
 }

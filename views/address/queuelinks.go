@@ -36,9 +36,3 @@ func (l Links) OpenForSearch(vhost, queue string) string {
 	search.Columns = nil
 	return l.QueuesIn(vhost, "look", queue, "then", PathList+question(search.encodeOn(OnViews)))
 }
-
-// Look is that page before a queue is opened; find is what the listed names contain.
-func (l Links) Look(queue, find string) string { return l.QueuesIn("", "look", queue, "name", find) }
-
-// CopyOf is that page before an exchange is copied.
-func (l Links) CopyOf() string { return l.QueuesIn("", "copy", "1") }

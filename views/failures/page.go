@@ -16,9 +16,7 @@ import (
 // Page is the causes of the failed messages under a filter.
 type Page struct {
 	shell.Frame
-	// Peeking has the sources whose queues can be acted on, as keys of messages name them.
-	Peeking []string
-	Groups  []Group
+	Groups []Group
 	// Matched counts the messages that match, Failed those that record a failure, and Other those whose
 	// cause is not shown.
 	Matched, Failed, Other uint64
@@ -48,10 +46,6 @@ type Group struct {
 	Text string
 	// folded has the causes of a row that stands for several.
 	folded []Group
-	// Traits are not shown.
-	//
-	// Deprecated: Use Explanations.
-	Traits []query.Trait //lint:ignore SA1019 a released field
 
 	// Queues has where they failed, the most frequent first.
 	Queues []QueueCount

@@ -58,9 +58,6 @@ func InputTime(t time.Time, loc *time.Location) string {
 	return t.In(loc).Format("2006-01-02T15:04:05")
 }
 
-// Stamp writes a moment in UTC with no more digits than it has.
-func Stamp(t time.Time) string { return ZonedTime(t, time.UTC, AllDigits) }
-
 // BarWidth says how long the interval of a chart's bar is.
 func BarWidth(d time.Duration) string {
 	switch {

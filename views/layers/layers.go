@@ -4,14 +4,8 @@ package layers
 
 import "github.com/headerglass/headerglass/fieldtable/query"
 
-const (
-	// MaxUnpacked is how many bytes are unpacked of a layer.
-	MaxUnpacked = query.MaxBodyLayerBytes
-	// MaxLayers is how many are taken off.
-	MaxLayers = query.MaxBodyLayers
-	// Memory is what unpacking takes at most, in bytes.
-	Memory = query.BodyLayersMemory
-)
+// Memory is what unpacking takes at most, in bytes.
+const Memory = query.BodyLayersMemory
 
 // Layer is what a body is wrapped in, and what was inside.
 type Layer query.BodyLayer

@@ -16,6 +16,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/headerglass/headerglass/fieldtable/bodies"
+	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
 func packed(t testing.TB, name string, b []byte) []byte {
@@ -76,7 +77,7 @@ func TestLayersAreTakenOff(t *testing.T) {
 			if got := strings.Join(names, " "); got != tc.want {
 				t.Fatalf("%q, want %q", got, tc.want)
 			}
-			if n := len(list); n > 0 && n < MaxLayers && string(list[n-1].Inside) != text {
+			if n := len(list); n > 0 && n < query.MaxBodyLayers && string(list[n-1].Inside) != text {
 				t.Errorf("inside is %q", list[n-1].Inside)
 			}
 		})
@@ -121,7 +122,7 @@ func TestBombsAreBounded(t *testing.T) {
 			if took := after.TotalAlloc - before.TotalAlloc; took > Memory {
 				t.Errorf("%d bytes were taken, at most %d", took, Memory)
 			}
-			if len(list) != 1 || list[0].More != tc.more || len(list[0].Inside) > MaxUnpacked ||
+			if len(list) != 1 || list[0].More != tc.more || len(list[0].Inside) > query.MaxBodyLayerBytes ||
 				tc.more == (list[0].Damage != "") {
 				t.Errorf("%+v", fmt.Sprint(len(list), list[0].More, len(list[0].Inside), list[0].Damage))
 			}
@@ -230,7 +231,7 @@ func FuzzBodies(f *testing.F) {
 	f.Add("", []byte{0x1a, 0x03, 0x08, 0x96, 0x01})
 	f.Fuzz(func(t *testing.T, said string, b []byte) {
 		for _, one := range Unwrap(said, b) {
-			if len(one.Inside) > MaxUnpacked || Outer(said, b) == "" {
+			if len(one.Inside) > query.MaxBodyLayerBytes || Outer(said, b) == "" {
 				t.Fatalf("%d octets", len(one.Inside))
 			}
 		}

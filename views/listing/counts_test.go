@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
@@ -16,7 +17,9 @@ func TestCountsRead(t *testing.T) {
 	facet := func(f query.Facet, kept uint64) string {
 		return viewtest.Render(t, FacetPanel(&Facet{Facet: f, Kept: kept}, Histogram{}, links))
 	}
-	total := func(c query.Count) string { return viewtest.Render(t, TotalLine(c, links)) }
+	total := func(c query.Count) string {
+		return viewtest.Render(t, countLine(c, plural.Noun(c.Matched, "match"), links))
+	}
 	for _, tt := range []struct {
 		name string
 		draw func(n uint64) string

@@ -49,8 +49,6 @@ type List struct {
 	Last address.Cursor
 	// Provisional is set if the columns were chosen from so few messages that arrivals may change them.
 	Provisional bool
-	// Telling is not rendered; see Columns.
-	Telling []string
 	// Sourced: the rows say which source they come from.
 	Sourced bool
 	// Checkboxes lets the user choose rows for an action.
@@ -94,19 +92,13 @@ type Row struct {
 	RoutingKey  []byte
 	Method      wire.Method // drawn where it is not basic.deliver
 	Redelivered bool
-	NoHeaders   bool         // the headers property is not set
-	HeaderCount int          // top-level fields before any damage
 	HeaderBytes int          // the table with its length octets
-	BodyBytes   uint64       // as declared by the content header
-	BodyKept    int          // how many of them are kept
 	Damaged     bool         // somewhere in the table or in the other properties
 	Duplicates  bool         // a name more than once at top level
 	Redacted    bool         // stored without some of its values
 	Left        bool         // it is no longer in its queue
 	Violates    bool         // its headers are not as agreed
 	Undecided   bool         // listed although the filter cannot decide it
-	Keys        []string     // not rendered; see Cells
-	Told        []Told       // not rendered; see Cells
 	Cells       []query.Cell // one for each column
 	Excerpts    []Excerpt    // what is shown of each cell; nil: its beginning
 	KeepsEnd    []bool       // the cells that lose their start if they are too narrow; nil: none
@@ -119,12 +111,6 @@ type Row struct {
 	// Step is what led to this message from the one above it in a story; nil: there is none.
 	Step  *Step
 	drawn string // the row and its gaps as they are drawn, from Fit; "": not yet
-}
-
-// Told is a value that tells a message from others. Plain: it says enough without its name.
-type Told struct {
-	Name, Value string
-	Plain       bool
 }
 
 // moment is the time that the i-th cell says; zero: it says none.

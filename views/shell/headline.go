@@ -174,3 +174,9 @@ func (p Frame) readAt() string {
 	}
 	return at.Format(time.DateOnly) // the top bar has no room for a time with its offset, which the tooltip has
 }
+
+func allRead(s source.Status) bool {
+	u := s.Unseen()
+	finished := s.State == source.WindowFull || (s.Released && s.State == source.Paused)
+	return finished && s.Error == "" && u.Queued == 0 && !u.Shared && !u.Change.Any()
+}

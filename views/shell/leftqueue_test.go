@@ -15,7 +15,7 @@ func TestLeftQueueHasOneBannerWithItsCommand(t *testing.T) {
 	s.AddNote(source.NoteLeftQueue, "To end that, run: "+command)
 
 	var page strings.Builder
-	if err := BrokerStrip(s, time.Time{}).Render(t.Context(), &page); err != nil {
+	if err := StatusStrip(Frame{Broker: s, Now: time.Time{}}).Render(t.Context(), &page); err != nil {
 		t.Fatal(err)
 	}
 	if got := page.String(); strings.Count(got, "To end that") != 1 || !strings.Contains(got, command+"</code>") {

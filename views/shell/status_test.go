@@ -27,7 +27,7 @@ func TestSafety(t *testing.T) {
 		Known:      12,
 		Reconnects: 1,
 	}
-	html := viewtest.Render(t, BrokerStrip(held, viewtest.Now))
+	html := viewtest.Render(t, StatusStrip(Frame{Broker: held, Now: viewtest.Now}))
 	for _, part := range []string{
 		"holding 1 · shared with 2 other consumers", "On exit, 1 unacked message is requeued", "1 of 1,000", "13 min", "Requeued so far", "quorum", "Ready in the queue",
 		"Reconnects", "Duplicate redeliveries skipped",
@@ -36,11 +36,11 @@ func TestSafety(t *testing.T) {
 			t.Errorf("no %q", part)
 		}
 	}
-	html = viewtest.Render(t, BrokerStrip(source.Status{
+	html = viewtest.Render(t, StatusStrip(Frame{Broker: source.Status{
 		State:        source.Consuming,
 		Mode:         "demo",
 		Acknowledged: 900,
-	}, viewtest.Now))
+	}, Now: viewtest.Now}))
 	for _, part := range []string{"takes", "Acknowledged", "removes"} {
 		if strings.Contains(html, part) {
 			t.Errorf("the demo says %q", part)
@@ -50,7 +50,7 @@ func TestSafety(t *testing.T) {
 		Mode:    "drain",
 		History: &source.History{Messages: 1204, Dropped: 7, Bytes: 3 << 20, MaxBytes: 1 << 30},
 	}
-	html = viewtest.Render(t, BrokerStrip(recorded, viewtest.Now))
+	html = viewtest.Render(t, StatusStrip(Frame{Broker: recorded, Now: viewtest.Now}))
 	for _, part := range []string{"shown again after a restart", "1,204 messages, 3.0 MiB of 1.0 GiB", "Evicted from disk"} {
 		if !strings.Contains(html, part) {
 			t.Errorf("no %q with a history", part)
@@ -63,7 +63,7 @@ func TestSafety(t *testing.T) {
 	}
 	recorded.History.Damage, recorded.History.Lost = []string{"1.log at offset 3", "<b>"}, 7
 	recorded.Notes = []string{"left out"}
-	html = viewtest.Render(t, BrokerStrip(recorded, viewtest.Now))
+	html = viewtest.Render(t, StatusStrip(Frame{Broker: recorded, Now: viewtest.Now}))
 	for _, part := range []string{
 		"The history is damaged: 1.log at offset 3; and 1 more error, 7 messages lost in total. ", "left out", "Lost to disk", "&lt;b&gt;",
 	} {
@@ -71,10 +71,10 @@ func TestSafety(t *testing.T) {
 			t.Errorf("no %q with a damaged history", part)
 		}
 	}
-	if html = viewtest.Render(t, BrokerStrip(source.Status{
+	if html = viewtest.Render(t, StatusStrip(Frame{Broker: source.Status{
 		Mode:  "drain",
 		State: source.Paused,
-	}, viewtest.Now)); !strings.Contains(html, ` takes"`) || !strings.Contains(html, "Paused") {
+	}, Now: viewtest.Now})); !strings.Contains(html, ` takes"`) || !strings.Contains(html, "Paused") {
 		t.Error("drain does not say so loudly")
 	}
 }
@@ -116,7 +116,7 @@ func TestBrokerFactsByMode(t *testing.T) {
 			if !strings.Contains(all, tt.has) || strings.Contains(all, tt.not) {
 				t.Error(all)
 			}
-			if html := viewtest.Render(t, BrokerStrip(s, viewtest.Now)); !strings.Contains(html, tt.has) {
+			if html := viewtest.Render(t, StatusStrip(Frame{Broker: s, Now: viewtest.Now})); !strings.Contains(html, tt.has) {
 				t.Error("not in the panel")
 			}
 		})
@@ -142,7 +142,7 @@ func TestSafetyShowsThePreflight(t *testing.T) {
 		{source.Preflight{Verdict: source.Proceed}, false, true},
 		{source.Preflight{Verdict: source.Warn, Findings: []source.Finding{counted}}, true, false},
 	} {
-		html := viewtest.Render(t, BrokerStrip(source.Status{Mode: source.Peek, Preflight: tc.checked}, viewtest.Now))
+		html := viewtest.Render(t, StatusStrip(Frame{Broker: source.Status{Mode: source.Peek, Preflight: tc.checked}, Now: viewtest.Now}))
 		if strings.Contains(html, cost) != tc.cost || strings.Contains(html, promise) != tc.promise {
 			t.Errorf("%+v: %s", tc.checked, html)
 		}
@@ -153,7 +153,7 @@ func TestSafetyShowsThePreflight(t *testing.T) {
 // remove.
 func TestEveryModeIsWorded(t *testing.T) {
 	none := conductOf(source.Status{})
-	for _, m := range source.Modes() {
+	for _, m := range []source.Mode{source.Peek, source.Drain, source.Copy, source.Stream, source.Replay, source.Demo, source.Relayed} {
 		t.Run(string(m), func(t *testing.T) {
 			c := conductOf(source.Status{Mode: m, Held: 1})
 			if c.doing == none.doing || c.badge == "" {
@@ -207,7 +207,7 @@ func TestGoldens(t *testing.T) {
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			viewtest.GoldenHTML(t, tt.name+".html", viewtest.Render(t, BrokerStrip(tt.status, viewtest.Now)))
+			viewtest.GoldenHTML(t, tt.name+".html", viewtest.Render(t, StatusStrip(Frame{Broker: tt.status, Now: viewtest.Now})))
 		})
 	}
 }
@@ -229,7 +229,7 @@ func TestBrowsingAndUndrained(t *testing.T) {
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			html := viewtest.Render(t, BrokerStrip(tt.s, viewtest.Now))
+			html := viewtest.Render(t, StatusStrip(Frame{Broker: tt.s, Now: viewtest.Now}))
 			for _, part := range tt.has {
 				if !strings.Contains(html, part) {
 					t.Errorf("no %q", part)
@@ -296,7 +296,7 @@ func TestGapsInAStreamAreExplained(t *testing.T) {
 		{"no filter", source.Status{Mode: source.Stream, OffsetGaps: 3}, "compressed", "stream filter"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			html := viewtest.Render(t, BrokerStrip(tt.s, viewtest.Now))
+			html := viewtest.Render(t, StatusStrip(Frame{Broker: tt.s, Now: viewtest.Now}))
 			if !strings.Contains(html, tt.has) || strings.Contains(html, tt.not) {
 				t.Error(html)
 			}
@@ -307,11 +307,11 @@ func TestGapsInAStreamAreExplained(t *testing.T) {
 // How far a file is read, and how much of a queue is looked at.
 func TestHowFar(t *testing.T) {
 	file := source.Status{State: source.Replaying, Mode: source.Replay, FileRead: 3 << 20, FileSize: 12 << 20}
-	if got := StateWords(file); got != "replaying: 25% of 12.0 MiB" {
+	if got := fileProgress(file); got != "25% of 12.0 MiB" {
 		t.Errorf("of a file: %q", got)
 	}
 	file.State = source.Replayed
-	if got := StateWords(file); got != "replayed" {
+	if got := fileProgress(file); got != "" {
 		t.Errorf("of a file that is read: %q", got)
 	}
 	peek := source.Status{Mode: source.Peek, Held: 1000, Ready: 4200, ObservedAt: time.Unix(1, 0)}

@@ -133,8 +133,6 @@ type Route struct {
 	// ExchangeOf, if set, replaces OwnExchange and Exchange for the message with an index. OwnExchange then says that
 	// some message uses that exchange. It is set only for a Broker of package broker.
 	ExchangeOf func(index int) (exchange string, own bool)
-	// Deprecated: the exchange is named after Queue alone.
-	Owner string
 	// Rate limits the messages a second. 0: no limit.
 	Rate float64
 	// InFlight is how many messages may be unconfirmed.

@@ -19,7 +19,6 @@ const (
 	DefaultHold          = 15 * time.Minute
 	DefaultPause         = 10 * time.Second
 	DefaultPrefetch      = 1000
-	DefaultHeartbeat     = dial.DefaultHeartbeat
 	DefaultDialTimeout   = dial.DefaultTimeout
 	DefaultCloseTimeout  = 5 * time.Second
 	DefaultCopyMaxLength = 10_000

@@ -72,7 +72,7 @@ func TestNodeCompatClassicQueueTables(t *testing.T) {
 		t.Errorf("%s delivers %x", c.node.Version(), got)
 	}
 	says(t, c.broker(), "classic", words)
-	if keeps := c.broker().Keeps("classic"); keeps != bytes.Equal(want, published) {
+	if keeps := keepsTables(c.broker(), "classic"); keeps != bytes.Equal(want, published) {
 		t.Errorf("said to keep tables: %t", keeps)
 	}
 }
@@ -86,7 +86,7 @@ func TestNodeCompatTagsWrittenAnew(t *testing.T) {
 			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			got := c.delivered(t, "q", published)
-			if c.broker().Keeps(kind) {
+			if keepsTables(c.broker(), kind) {
 				if !bytes.Equal(got, published) {
 					t.Errorf("%x", got)
 				}
@@ -164,4 +164,12 @@ func TestNodeCompatStreamLosesArraysAndTables(t *testing.T) {
 		t.Errorf("%s delivers %q", c.node.Version(), names)
 	}
 	says(t, c.broker(), "stream", words)
+}
+
+// keepsTables reports whether queues of this type are known to deliver header tables as they were published.
+func keepsTables(b source.Broker, queueType string) bool {
+	if b.Product == source.RabbitMQ {
+		return queueType == "classic" && b.AtLeast(3, 0) && !b.AtLeast(3, 13)
+	}
+	return b.Product == source.BrokerJ
 }

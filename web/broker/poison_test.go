@@ -202,7 +202,7 @@ func TestNodeCompatPoison(t *testing.T) {
 		}
 		raw.publish("q", content(nil, []byte("neighbour")), []byte("neighbour"))
 		raw.publish("q", content(p.table, []byte("poison")), []byte("poison"))
-		if !c.broker().Keeps("classic") {
+		if !keepsTables(c.broker(), "classic") {
 			switch p.name { // what the broker makes of it
 			case "tag L":
 				p.table = encode.Table(func(e *encode.Encoder) { e.Int64("n", 1<<40) })

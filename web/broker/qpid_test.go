@@ -90,7 +90,7 @@ func TestQpidDeliversTablesAsPublished(t *testing.T) {
 	}
 	b := r.Status().Broker()
 	says(t, b, "", "as they were published")
-	if !b.Keeps("") {
+	if !keepsTables(b, "") {
 		t.Errorf("%+v is not said to keep tables", b)
 	}
 }

@@ -188,15 +188,6 @@ func quoteFirst(names []string) string {
 	return text
 }
 
-// DeadLettersToRead returns only the queues of FindDeadLetters, and an error beside them if some may be missing.
-func (l *Lister) DeadLettersToRead(ctx context.Context, everyVHost bool) (list []source.DeadLetterQueue, err error) {
-	found, err := l.FindDeadLetters(ctx, everyVHost)
-	for _, q := range found.Queues {
-		list = append(list, q.DeadLetterQueue)
-	}
-	return list, cmp.Or(err, found.Incomplete)
-}
-
 // DeadLetterRule tells which messages of one queue to leave out, so that each failure is counted once and sent once.
 // It is safe for concurrent use.
 type DeadLetterRule struct {

@@ -28,8 +28,6 @@ type Remedies struct {
 	Shared     string // peek withholds messages from the queue's consumers
 	Hold       string // holding would show more of a queue than passes do
 	Browse     string // a browser misses the messages that a consumer takes first
-	// Firehose has no effect, since the copy of a queue reads the firehose by itself.
-	Firehose string
 	// SomeCopies and AllCopies say how to send the copies of dead letters. QUEUE and FILTER stand for shell words.
 	SomeCopies, AllCopies string
 	// OtherVHost follows their QUEUE if the URL names another virtual host. NAME stands for a shell word.

@@ -119,7 +119,7 @@ func TestMessagesDeliveredDuringACountAreNotUnread(t *testing.T) {
 func TestNodeFirstArrivalFollowsTheBacklog(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []source.Mode{source.Peek, source.Drain} {
-		t.Run(mode.String(), func(t *testing.T) {
+		t.Run(string(mode), func(t *testing.T) {
 			const backlog, arrivals = 30, 5
 			c := newClient(t)
 			c.declare(t, "q", nil)

@@ -28,7 +28,7 @@ func exportedLine(table []byte, d *fieldtable.Dialect, cfg archive.Config) (line
 	w.Body([]byte("hello"))
 	seq := w.Commit()
 	m, _ = a.Snapshot().Get(seq)
-	return string(typedjson.AppendWhole(nil, m, d)), m
+	return lineOf(m, d), m
 }
 
 func readText(t *testing.T, text string) (archive.Message, Report, error) {
@@ -183,7 +183,7 @@ func TestEditsOfPropertiesAndBody(t *testing.T) {
 			t.Fatal(c.edited, err)
 		}
 		got, _ := m.HeaderTable()
-		if again := string(typedjson.AppendWhole(nil, m, fieldtable.Lenient())); !strings.Contains(again, c.want) || m.Header().BodySize() != m.BodySize() || !bytes.Equal(got, table) {
+		if again := lineOf(m, fieldtable.Lenient()); !strings.Contains(again, c.want) || m.Header().BodySize() != m.BodySize() || !bytes.Equal(got, table) {
 			t.Errorf("%s: got %s, want %s", c.edited, again, c.want)
 		}
 	}
@@ -216,4 +216,10 @@ func TestTextThatCannotBeReadSaysWhy(t *testing.T) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
 		}
 	}
+}
+
+func lineOf(m archive.Message, d *fieldtable.Dialect) string {
+	var line strings.Builder
+	_, _ = typedjson.WriteWhole(&line, nil, m, d) // a Builder never fails
+	return line.String()
 }

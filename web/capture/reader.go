@@ -59,7 +59,3 @@ func (s *Stream) Gap() { s.gap() }
 
 // End says that nothing follows.
 func (s *Stream) End() { s.end() }
-
-// Breaks is how often octets were no frames, and the stream went on at the next that can only be
-// some.
-func (s *Stream) Breaks() uint64 { return s.found.Breaks }

@@ -131,7 +131,7 @@ func askHistory(b *testing.B, dir, id string, f figures) {
 		return n.Matched, err
 	}
 	panels := func(q *query.Filter) (uint64, error) { // what stands around the rows of a page
-		h, err := q.Histogram(ctx, snap, r, 120, nil, 0)
+		h, err := query.Parts{{Filter: q, Snapshot: snap, Request: r}}.Histogram(ctx, 120, nil, 0)
 		n, other := q.Names(ctx, snap, r)
 		return min(h.Matched, n.Matched), errors.Join(err, other)
 	}

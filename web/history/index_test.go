@@ -93,9 +93,9 @@ func answersOf(t *testing.T, dir, id string) (answers string, read int64) {
 		if i == 0 {
 			read = d.read.Load() - before
 		}
-		top, errTop := q.Top(ctx, snap, r, size, true)
-		kinds, errKinds := q.Kinds(ctx, snap, r, noon, time.Hour, 4)
-		causes, errCauses := q.Causes(ctx, snap, r, query.Axis{})
+		top, _, errTop := q.Sorted(ctx, snap, r, query.Order{{By: size, Descending: true}}, nil, 0)
+		kinds, errKinds := query.Parts{{Filter: q, Snapshot: snap, Request: r}}.Kinds(ctx, nil, nil, query.Axis{Start: noon, Width: time.Hour, Bars: 4})
+		causes, errCauses := query.Parts{{Filter: q, Snapshot: snap, Request: r}}.Causes(ctx, nil, query.Axis{}, 0)
 		if err := errors.Join(errCount, errTop, errKinds, errCauses); err != nil || len(s.Stats().Damage) > 0 {
 			t.Fatal(err, s.Stats().Damage)
 		}

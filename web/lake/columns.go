@@ -1,7 +1,5 @@
 package lake
 
-import "github.com/parquet-go/parquet-go"
-
 // The columns that a message is made again from.
 const (
 	colSource        = "source"
@@ -59,15 +57,4 @@ type markedRow struct {
 	row
 	Redacted string `parquet:"redacted,dict"`
 	Method   string `parquet:"method,dict"`
-}
-
-func schema() *parquet.Schema { return parquet.SchemaOf(row{}) }
-
-// Columns are the names of the columns that every file has, in order. The columns redacted and
-// method may follow them; see [NewWriter].
-func Columns() (names []string) {
-	for _, f := range schema().Fields() {
-		names = append(names, f.Name())
-	}
-	return names
 }

@@ -107,12 +107,6 @@ var (
 	errNoTime   = errors.New("there is no time of receipt")
 )
 
-// Read calls each for every row of a file, in order. bodyLimit is how long a body may be. The error
-// is that of ctx or of each, or one plain line that says what is wrong with the file.
-func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each func(Row) error) error {
-	return ReadWith(ctx, r, size, ReadOptions{BodyLimit: bodyLimit}, each)
-}
-
 // uploadRounds is how many times ReadOptions.Memory all rows may have together. It bounds the time.
 const uploadRounds = 16
 
@@ -127,12 +121,6 @@ type ReadOptions struct {
 	Memory int64
 	// FirstBodies, if positive, leaves the bodies of all later rows unread.
 	FirstBodies int
-}
-
-// ReadWith is Read with options.
-func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, each func(Row) error) error {
-	_, err := ReadExport(ctx, r, size, o, each)
-	return err
 }
 
 // About is what a file says is in it. Both may be "".

@@ -26,7 +26,7 @@ import (
 
 // readAll are the rows of a file, and why it could not be read on.
 func readAll(file []byte) (rows []Row, err error) {
-	err = Read(context.Background(), bytes.NewReader(file), int64(len(file)), 1<<20, func(r Row) error {
+	_, err = ReadExport(context.Background(), bytes.NewReader(file), int64(len(file)), ReadOptions{BodyLimit: 1 << 20}, func(r Row) error {
 		rows = append(rows, r)
 		return nil
 	})
@@ -204,7 +204,7 @@ func TestReadsPartitionsAndUpperCaseNames(t *testing.T) {
 		ContentHeader: []byte("h"), Body: []byte("b"), BodySize: 1}
 	var got []Row
 	o := ReadOptions{Path: "exchange=__HIVE_DEFAULT_PARTITION__/ROUTING_KEY=a%2Fb/redelivered=true/0.parquet", BodyLimit: 10}
-	err := ReadWith(t.Context(), bytes.NewReader(file), int64(len(file)), o, func(r Row) error { got = append(got, r); return nil })
+	_, err := ReadExport(t.Context(), bytes.NewReader(file), int64(len(file)), o, func(r Row) error { got = append(got, r); return nil })
 	if err != nil || len(got) != 1 || !same(got[0], want) {
 		t.Errorf("%+v, %v", got, err)
 	}
@@ -273,13 +273,13 @@ func TestSaysWhatIsWrong(t *testing.T) {
 		})
 	}
 	boom := errors.New("enough")
-	err := Read(t.Context(), bytes.NewReader(file), int64(len(file)), 0, func(Row) error { return boom })
+	_, err := ReadExport(t.Context(), bytes.NewReader(file), int64(len(file)), ReadOptions{}, func(Row) error { return boom })
 	if !errors.Is(err, boom) {
 		t.Errorf("%v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := Read(ctx, bytes.NewReader(file), int64(len(file)), 0, nil); !errors.Is(err, context.Canceled) {
+	if _, err := ReadExport(ctx, bytes.NewReader(file), int64(len(file)), ReadOptions{}, nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)
 	}
 }
@@ -329,7 +329,7 @@ func TestAnUploadStaysWithinItsMemory(t *testing.T) {
 		"many rows":      {write(t, slices.Repeat([]plain{row(10_000)}, 2000)), errInflation},
 	} {
 		for memory, want := range map[int64]error{0: nil, 1 << 20: c.want} {
-			err := ReadWith(t.Context(), bytes.NewReader(c.file), int64(len(c.file)), ReadOptions{Memory: memory}, func(Row) error { return nil })
+			_, err := ReadExport(t.Context(), bytes.NewReader(c.file), int64(len(c.file)), ReadOptions{Memory: memory}, func(Row) error { return nil })
 			if !errors.Is(err, want) {
 				t.Errorf("%s within %d: %v, want %v", name, memory, err, want)
 			}
@@ -363,7 +363,7 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, file []byte) {
 		read := func() (rows []Row, text string) {
 			stop := errors.New("enough")
-			err := Read(t.Context(), bytes.NewReader(file), int64(len(file)), 1<<10, func(r Row) error {
+			_, err := ReadExport(t.Context(), bytes.NewReader(file), int64(len(file)), ReadOptions{BodyLimit: 1 << 10}, func(r Row) error {
 				if rows = append(rows, r); len(rows) == 1000 {
 					return stop
 				}

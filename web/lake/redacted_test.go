@@ -48,7 +48,7 @@ func TestRedactedColumn(t *testing.T) {
 			t.Errorf("has the column: %t, want %t; %d row groups", ok, column, len(f.RowGroups()))
 		}
 		var got [][]archive.Span
-		err = Read(t.Context(), file, file.Size(), 0, func(r Row) error {
+		_, err = ReadExport(t.Context(), file, file.Size(), ReadOptions{}, func(r Row) error {
 			got = append(got, r.Removed)
 			return nil
 		})

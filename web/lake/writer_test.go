@@ -55,7 +55,11 @@ func TestColumns(t *testing.T) {
 		"message_id", "timestamp", "type", "user_id", "app_id", "cluster_id",
 		"headers", "header_types", "damaged", "duplicates", "body_size", "body", "content_header",
 	}
-	if got := Columns(); !slices.Equal(got, want) {
+	var got []string
+	for _, f := range parquet.SchemaOf(row{}).Fields() {
+		got = append(got, f.Name())
+	}
+	if !slices.Equal(got, want) {
 		t.Errorf("columns %q, want %q", got, want)
 	}
 }

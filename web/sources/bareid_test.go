@@ -13,8 +13,4 @@ func TestFilterOrSearch(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", typed, got, want)
 		}
 	}
-
-	if got, want := SearchForID("4711"), "anywhere('4711') OR $body CONTAINS '4711'"; got != want {
-		t.Errorf("SearchForID: got %s, want %s", got, want)
-	}
 }

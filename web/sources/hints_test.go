@@ -31,8 +31,8 @@ func TestHintsForTruncatedBodiesAndAbsentHeaders(t *testing.T) {
 	v, _, err := batch.Take(fieldtable.Lenient())
 	must(err)
 
-	onPage, _ := v.SearchForID(t.Context(), "ORD-2", nil)
-	for _, filter := range []string{onPage, SearchForID("ORD-2")} {
+	const saved = "anywhere('ORD-2') OR $body CONTAINS 'ORD-2'"
+	for _, filter := range []string{saved, "ORD-2 OR " + saved} {
 		q, err := QueryText{Filter: filter}.Compile()
 		must(err)
 		if got := v.Hints(t.Context(), q, Outcome{}).String(); !strings.HasPrefix(got, "2 messages have a truncated body") {

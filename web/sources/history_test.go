@@ -70,12 +70,14 @@ func TestPagesFromDiskAreBoundedByBytes(t *testing.T) {
 	for _, sources := range []int{1, 2} {
 		v := onDisk(t, Config{}, sources, 24, make([]byte, 1<<20), 1<<20)
 		r := Request{PageRequest: query.PageRequest{Limit: 1000, Ascending: true}}
-		p, err := v.Top(t.Context(), nil, r, by, false)
+		sorted := asked(nil, r)
+		sorted.Order = query.Order{{By: by}}
+		p, err := v.Run(t.Context(), sorted)
 		if err != nil || !p.Cut || !slices.Equal(tags(p), []uint64{0, 1, 2, 3, 4, 5, 6, 7}) {
 			t.Errorf("%d sources: the first in order are %v, cut %t: %v", sources, tags(p), p.Cut, err)
 		}
 		for _, want := range [][]uint64{{7, 6, 5, 4, 3, 2, 1, 0}, {15, 14, 13, 12, 11, 10, 9, 8}} {
-			p, err := v.Find(t.Context(), nil, r)
+			p, err := v.Run(t.Context(), asked(nil, r))
 			if err != nil || !p.Cut || !slices.Equal(tags(p), want) {
 				t.Errorf("%d sources: a page has %v, cut %t, want %v: %v", sources, tags(p), p.Cut, want, err)
 			}

@@ -94,7 +94,7 @@ func TestPagesOfSeveral(t *testing.T) {
 						r := with(limited(limit), func(r *Request) { r.Ascending = ascending })
 						var got []Key
 						for pages := 0; ; pages++ {
-							p, err := v.Find(t.Context(), f, r)
+							p, err := v.Run(t.Context(), asked(f, r))
 							if err != nil || pages > len(all) {
 								t.Fatal(pages, err)
 							}
@@ -148,10 +148,10 @@ func TestPlacesBesideAMessage(t *testing.T) {
 			newer = all[i+1]
 		}
 		got := []Key{{}, {}}
-		if m := v.Older(t.Context(), nil, Request{}, m); !m.IsZero() {
+		if m := v.Adjacent(t.Context(), Query{}, m, true); !m.IsZero() {
 			got[0] = v.Key(m)
 		}
-		if m := v.Newer(t.Context(), nil, Request{}, m); !m.IsZero() {
+		if m := v.Adjacent(t.Context(), Query{}, m, false); !m.IsZero() {
 			got[1] = v.Key(m)
 		}
 		if got[0] != older || got[1] != newer {
@@ -176,12 +176,12 @@ func TestRangesOfSeveral(t *testing.T) {
 	v := set.View()
 	for _, most := range []int{1, 20, 150, 1000} {
 		t.Run(fmt.Sprint(most), func(t *testing.T) {
-			over, err := v.Newest(t.Context(), nil, Request{}, most)
+			over, err := v.LastMatches(t.Context(), Query{}, most)
 			if err != nil || over.Count != min(most, 150) || over.More != (most < 150) {
 				t.Fatalf("%+v, %v", over, err)
 			}
 			var got []Key
-			err = v.Each(t.Context(), nil, Request{}, over, nil, func(m archive.Message) error {
+			err = v.EachIn(t.Context(), Query{}, over, nil, func(m archive.Message) error {
 				got = append(got, v.Key(m))
 				return nil
 			})
@@ -229,23 +229,23 @@ func TestSummaryOfSeveral(t *testing.T) {
 		{"a time", "", tenant, with(Request{}, func(r *Request) { r.From = noon.Add(20 * time.Second) })},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			got, err1 := v.Summarise(t.Context(), filter(t, tt.filter), tt.r, tt.split, time.Minute)
-			want, err2 := one.View().Summarise(t.Context(), filter(t, tt.filter), tt.r, tt.split, time.Minute)
+			got, err1 := v.Summary(t.Context(), asked(filter(t, tt.filter), tt.r), tt.split, time.Minute)
+			want, err2 := one.View().Summary(t.Context(), asked(filter(t, tt.filter), tt.r), tt.split, time.Minute)
 			if err := errors.Join(err1, err2); err != nil {
 				t.Fatal(err)
 			}
-			for _, s := range []*Summary{&got, &want} {
-				s.Histogram.Explain = query.Explain{}
-				if s.Facet != nil {
-					s.Facet.Explain = query.Explain{}
-				}
-			}
+			got.Histogram.Explain = query.Explain{}
+			want.Histogram.Explain = query.Explain{}
 			if a, b := fmt.Sprintf("%+v", got.Histogram), fmt.Sprintf("%+v", want.Histogram); a != b {
 				t.Errorf("bars %s, want %s", a, b)
 			}
-			if (got.Facet == nil) != (want.Facet == nil) || got.Facet != nil &&
-				fmt.Sprintf("%+v", *got.Facet) != fmt.Sprintf("%+v", *want.Facet) {
-				t.Errorf("values %+v, want %+v", got.Facet, want.Facet)
+			values := func(v View) string {
+				f, _, err := v.Values(t.Context(), asked(filter(t, tt.filter), tt.r), tt.split, 20, time.Minute)
+				f.Explain = query.Explain{}
+				return fmt.Sprintf("%+v %v", f, err)
+			}
+			if tt.split != nil && values(v) != values(one.View()) {
+				t.Errorf("values %s, want %s", values(v), values(one.View()))
 			}
 			if (got.Total == nil) != (want.Total == nil) || got.Total != nil &&
 				(got.Total.Matched != want.Total.Matched || got.Total.Complete != want.Total.Complete) {
@@ -287,7 +287,7 @@ func TestSet(t *testing.T) {
 	if !ok || over[2] != 0 {
 		t.Fatalf("the place is %v", over)
 	}
-	p, err := v.Find(t.Context(), nil, with(limited(9), func(r *Request) { r.Over, r.Ascending = over, true }))
+	p, err := v.Run(t.Context(), asked(nil, with(limited(9), func(r *Request) { r.Over, r.Ascending = over, true })))
 	if got := fmt.Sprint(keys(v, p.Messages)); err != nil || got != "[{c 1}]" {
 		t.Errorf("after it came %s, %v", got, err)
 	}

@@ -60,8 +60,6 @@ type Query struct {
 	// named are the paths that the user wrote outside the filter, and counted the one whose values are the answer.
 	named   []*query.Operand
 	counted *query.Operand
-	// given replaces every field but Filter. Only the deprecated methods set it.
-	given *Request
 }
 
 // Counting returns q for an answer that lists the values of a path, so that its hints cover that path too.
@@ -73,9 +71,6 @@ func (q *Query) Counting(of *query.Operand) Query {
 
 // request returns q in the form that a scan takes beside q.Filter.
 func (q *Query) request() Request {
-	if q.given != nil {
-		return *q.given
-	}
 	r := Request{Clock: q.Clock, Under: q.Under, Over: q.Over, PageRequest: query.PageRequest{
 		Ascending: q.Ascending, Dialect: q.Dialect, Limit: q.Limit, Budget: q.Budget, IncludeDamaged: q.IncludeDamaged,
 	}}

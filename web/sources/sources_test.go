@@ -114,7 +114,7 @@ func TestFind(t *testing.T) {
 			"[4 3]", nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			p, err := f.View().Find(t.Context(), filter(t, tt.filter), tt.r)
+			p, err := f.View().Run(t.Context(), asked(filter(t, tt.filter), tt.r))
 			if got := fmt.Sprint(seqs(p.Messages)); err != nil || got != tt.want || !slices.Equal(p.Next, tt.next) {
 				t.Errorf("%s, next %v, %v; want %s, next %v", got, p.Next, err, tt.want, tt.next)
 			}
@@ -136,7 +136,7 @@ func TestNeighbours(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			older, newer := v.Older(t.Context(), t0, r, m).Seq(), v.Newer(t.Context(), t0, r, m).Seq()
+			older, newer := v.Adjacent(t.Context(), asked(t0, r), m, true).Seq(), v.Adjacent(t.Context(), asked(t0, r), m, false).Seq()
 			if older != tt.older || newer != tt.newer {
 				t.Errorf("%d and %d, want %d and %d", older, newer, tt.older, tt.newer)
 			}
@@ -146,7 +146,7 @@ func TestNeighbours(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := v.Older(t.Context(), nil, Request{}, m).Seq(); n != 4 {
+	if n := v.Adjacent(t.Context(), Query{}, m, true).Seq(); n != 4 {
 		t.Errorf("without a filter %d is before 5", n)
 	}
 }
@@ -212,7 +212,7 @@ func TestRanges(t *testing.T) {
 		{"nothing", "absent", Request{}, 9, Range{}, Range{}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			got, err := f.View().Newest(t.Context(), filter(t, tt.filter), tt.r, tt.most)
+			got, err := f.View().LastMatches(t.Context(), asked(filter(t, tt.filter), tt.r), tt.most)
 			if err != nil || got.Last != tt.want.Last || got.Count != tt.want.Count || got.More != tt.want.More {
 				t.Fatalf("%+v, %v, want %+v", got, err, tt.want)
 			}
@@ -221,7 +221,7 @@ func TestRanges(t *testing.T) {
 			}
 			var last uint64
 			n := 0
-			err = f.View().Each(t.Context(), filter(t, tt.filter), tt.r, got, nil, func(m archive.Message) error {
+			err = f.View().EachIn(t.Context(), asked(filter(t, tt.filter), tt.r), got, nil, func(m archive.Message) error {
 				if m.Seq() <= last || m.Seq() > got.Last {
 					t.Errorf("message %d after %d", m.Seq(), last)
 				}
@@ -236,7 +236,7 @@ func TestRanges(t *testing.T) {
 	}
 	stop := errors.New("no more")
 	all := Range{From: Position{0}, To: Position{451}, Count: 451}
-	err := f.View().Each(t.Context(), nil, Request{}, all, nil, func(archive.Message) error { return stop })
+	err := f.View().EachIn(t.Context(), Query{}, all, nil, func(archive.Message) error { return stop })
 	if err != stop {
 		t.Errorf("%v, want %v", err, stop)
 	}
@@ -265,7 +265,7 @@ func TestSummary(t *testing.T) {
 			if tt.split != "" {
 				split, _ = query.CompileOperand(tt.split)
 			}
-			sum, err := v.Summarise(t.Context(), filter(t, tt.filter), tt.r, split, time.Minute)
+			sum, err := v.Summary(t.Context(), asked(filter(t, tt.filter), tt.r), split, time.Minute)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -286,9 +286,6 @@ func TestSummary(t *testing.T) {
 			}
 			if total != tt.total {
 				t.Errorf("total %q, want %q", total, tt.total)
-			}
-			if (sum.Facet == nil) != (split == nil) {
-				t.Errorf("facet %+v", sum.Facet)
 			}
 			for i, n := range h.Counts {
 				parts := uint64(0)
@@ -311,7 +308,7 @@ func TestPageThatHoldsAll(t *testing.T) {
 	for _, src := range []string{"tenant = 't1'", "tenant = 'none'", "tenant"} {
 		t.Run(src, func(t *testing.T) {
 			v, all := f.View(), filter(t, src)
-			found, err := v.Find(t.Context(), all, limited(50))
+			found, err := v.Run(t.Context(), asked(all, limited(50)))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -319,7 +316,7 @@ func TestPageThatHoldsAll(t *testing.T) {
 			if !ok {
 				t.Fatalf("%d matches are not all on the page", found.Matched)
 			}
-			slow, err := v.Summarise(t.Context(), all, Request{}, nil, time.Minute)
+			slow, err := v.Summary(t.Context(), asked(all, Request{}), nil, time.Minute)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -345,12 +342,12 @@ func TestSummaryIsBoundedInTime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sum, err := v.Summarise(t.Context(), filter(t, ""), Request{}, tenant, time.Nanosecond)
+	sum, err := v.Summary(t.Context(), asked(filter(t, ""), Request{}), tenant, time.Nanosecond)
 	if errors.Is(err, budget.ErrBusy) {
 		return // the time was over before it was its turn
 	}
-	if err != nil || sum.Facet.Complete || sum.Facet.Scanned >= 3000 || sum.Histogram.Complete {
-		t.Errorf("%v; facet %+v, complete histogram %v", err, sum.Facet, sum.Histogram.Complete)
+	if err != nil || sum.Histogram.Scanned >= 3000 || sum.Histogram.Complete {
+		t.Errorf("%v; histogram %+v", err, sum.Histogram)
 	}
 }
 
@@ -363,24 +360,24 @@ func TestBusy(t *testing.T) {
 			t.Fatal(err)
 		}
 		v, t1 := f.View(), filter(t, "tenant = t1")
-		if _, err := v.Find(t.Context(), t1, Request{}); !errors.Is(err, budget.ErrBusy) {
+		if _, err := v.Run(t.Context(), asked(t1, Request{})); !errors.Is(err, budget.ErrBusy) {
 			t.Errorf("a page: %v", err)
 		}
-		_, err = v.Summarise(t.Context(), t1, Request{}, nil, time.Millisecond)
+		_, err = v.Summary(t.Context(), asked(t1, Request{}), nil, time.Millisecond)
 		if !errors.Is(err, budget.ErrBusy) {
 			t.Errorf("a summary: %v", err)
 		}
 		if _, err := v.CountNames(t.Context()); !errors.Is(err, budget.ErrBusy) {
 			t.Errorf("the names: %v", err)
 		}
-		if _, err := v.Summarise(t.Context(), filter(t, ""), Request{}, nil, time.Second); err != nil {
+		if _, err := v.Summary(t.Context(), asked(filter(t, ""), Request{}), nil, time.Second); err != nil {
 			t.Errorf("what reads nothing has to wait: %v", err)
 		}
 		// What has been begun waits for as long as it must.
 		time.AfterFunc(time.Minute, release)
 		n := 0
 		all := Range{From: Position{0}, To: Position{3}, Count: 3}
-		err = f.View().Each(t.Context(), nil, Request{}, all, nil, func(archive.Message) error {
+		err = f.View().EachIn(t.Context(), Query{}, all, nil, func(archive.Message) error {
 			n++
 			return nil
 		})
@@ -389,7 +386,7 @@ func TestBusy(t *testing.T) {
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		if _, err := v.Find(ctx, t1, Request{}); !errors.Is(err, context.Canceled) {
+		if _, err := v.Run(ctx, asked(t1, Request{})); !errors.Is(err, context.Canceled) {
 			t.Errorf("whoever is gone: %v", err)
 		}
 	})
@@ -416,10 +413,6 @@ func TestNames(t *testing.T) {
 	if err != nil || len(all) != 1 || all[0].Key != "tenant" {
 		t.Errorf("%v, %v", all, err)
 	}
-	m, _ := f.View().Get(Key{Seq: 1})
-	if got := fmt.Sprint(f.View().Preview(m, 6)); got != "[{tenant 1}]" {
-		t.Errorf("the preview is %s", got)
-	}
 }
 
 // Time before the first message takes no room, unless bars would be very wide.
@@ -427,7 +420,7 @@ func TestBarsBeginWithTheFirstMessage(t *testing.T) {
 	for messages, want := range map[int]int{3: leastBars, 100: 100, 130: 65, 300: 60} {
 		f := newFixture(t, messages)
 		(*f.members.Load())[0].Status = func() source.Status { return source.Status{State: source.Replayed} }
-		h := f.View().Arrivals(Request{})
+		h := f.View().Traffic(Query{})
 		if len(h.Counts) != want || messages > leastBars && !h.Start.Equal(noon) {
 			t.Errorf("%d bars of %v from %v for %d s, want %d", len(h.Counts), h.Width, h.Start, messages, want)
 		}
@@ -443,11 +436,19 @@ func TestStatus(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	// The axis of what was replayed ends with the newest message.
-	h := f.View().Arrivals(Request{})
+	h := f.View().Traffic(Query{})
 	if end := h.Start.Add(time.Duration(len(h.Counts)) * h.Width); end.Sub(noon.Add(2*time.Second)) > h.Width {
 		t.Errorf("it ends at %v", end)
 	}
 	if _, err := New(Config{}); err == nil {
 		t.Error("a set without an archive")
+	}
+}
+
+// asked returns the query that makes a request.
+func asked(f *query.Filter, r Request) Query {
+	return Query{
+		Filter: f, From: r.From, To: r.To, Dialect: r.Dialect, IncludeDamaged: r.IncludeDamaged,
+		Under: r.Under, Over: r.Over, Ascending: r.Ascending, Limit: r.Limit, Budget: r.Budget,
 	}
 }

@@ -234,22 +234,3 @@ func attention(s source.State) int {
 	}
 	return 0
 }
-
-// Stats are figures about what is kept of all sources of v.
-func (v View) Stats() (sum archive.Stats) {
-	for _, m := range v.members {
-		s := m.Archive.Stats()
-		sum.Stored += s.Stored
-		sum.Evicted += s.Evicted
-		sum.Bytes += s.Bytes
-		sum.MaxBytes = max(sum.MaxBytes, s.MaxBytes) // they share it
-		sum.Pinned += s.Pinned
-		sum.Segments += s.Segments
-		sum.Shapes += s.Shapes
-		sum.Unshaped += s.Unshaped
-		if sum.Oldest.IsZero() || !s.Oldest.IsZero() && s.Oldest.Before(sum.Oldest) {
-			sum.Oldest = s.Oldest
-		}
-	}
-	return sum
-}

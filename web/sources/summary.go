@@ -23,8 +23,6 @@ type Summary struct {
 	// everything. Its Counts are nil where nothing is kept. It is not complete where time ran out.
 	Histogram query.Histogram
 	Filtered  bool
-	// Facet is the values of the operand asked for; nil: none was.
-	Facet *query.Facet
 	// Total is how many match; nil: nothing filters.
 	Total *query.Count
 	// Names are the header names of what matches, or of everything.
@@ -32,18 +30,9 @@ type Summary struct {
 }
 
 // Summary counts what matches q, until ctx is done or limit is over: then the parts say
-// that they are not complete. Where split is not nil, its values are counted and split the
+// that they are not complete. Where split is not nil, its values split the
 // histogram. Without a filter, a range and a split no message is read. It waits for a query slot.
 func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit time.Duration) (Summary, error) {
-	return v.summary(ctx, q, split, true, limit)
-}
-
-// SplitSummary is Summary without its Facet, for a page that gets the values from [View.Browse].
-func (v View) SplitSummary(ctx context.Context, q Query, split *query.Operand, limit time.Duration) (Summary, error) {
-	return v.summary(ctx, q, split, false, limit)
-}
-
-func (v View) summary(ctx context.Context, q Query, split *query.Operand, withFacet bool, limit time.Duration) (Summary, error) {
 	f, r := q.Filter, q.request()
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -64,17 +53,7 @@ func (v View) summary(ctx context.Context, q Query, split *query.Operand, withFa
 	}
 	scan := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To, OmitNoTime: omits}}
 	ended := func(err error) bool { return err != nil && !errors.Is(err, context.DeadlineExceeded) }
-	switch {
-	case split != nil && withFacet:
-		facet, err := v.facet(ctx, f, scan, split, mostValues)
-		if ended(err) {
-			return sum, err
-		}
-		sum.Facet = &facet
-		if filtered || ranged {
-			sum.Total = &query.Count{Matched: facet.Matched, Complete: facet.Complete, Explain: facet.Explain}
-		}
-	case ranged || filtered && (f.ByShape() || r.Clock != nil): // mostly this reads next to nothing
+	if ranged || filtered && (f.ByShape() || r.Clock != nil) { // mostly this reads next to nothing
 		n, err := v.count(ctx, f, scan)
 		if ended(err) {
 			return sum, err

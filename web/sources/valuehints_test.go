@@ -134,9 +134,9 @@ func TestPlainTextIsSearchedForAndStaysAsTyped(t *testing.T) {
 		"at Outer$Inner.run(Outer.java:42)": true, `{"state":"PAID"}`: true, "50% off": true, `C:\temp dir`: true, "Müller & Söhne": true,
 		"": false, "tenant": false, "tenant =": false, "$routing_ky": false, "NOT tenant": false, "tenant: acme": false,
 	} {
-		filter, got := v.SearchForID(t.Context(), typed, nil)
-		if got != want || (got && query.AsTyped(filter) != typed) {
-			t.Errorf("%q: search %v, shown as %q; want %v", typed, got, query.AsTyped(filter), want)
+		text, got := query.PlainText(typed, v.Names())
+		if got != want || (got && text != typed) {
+			t.Errorf("%q: search %v, for %q; want %v", typed, got, text, want)
 		}
 	}
 

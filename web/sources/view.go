@@ -161,38 +161,6 @@ func (v View) alone(i int) View {
 	return View{set: v.set, members: v.members[i : i+1], snaps: v.snaps[i : i+1], names: &v.members[i].names, reading: v.reading}
 }
 
-// NameCount is a name and how many fields of a table have it.
-type NameCount struct {
-	Name  string
-	Times int
-}
-
-// Preview is the first names of a message's headers, at most most, without a look at its table. It
-// is nil where they are not known so cheaply.
-func (v View) Preview(m archive.Message, most int) (names []NameCount) {
-	id, ok := m.ShapeID()
-	i := v.of(m)
-	if !ok || i < 0 {
-		return nil
-	}
-	shape := v.snaps[i].Shape(id)
-	if shape == nil {
-		return nil
-	}
-	for _, f := range shape.Fields {
-		i := slices.IndexFunc(names, func(n NameCount) bool { return n.Name == f.Name })
-		switch {
-		case i >= 0:
-			names[i].Times++
-		case len(names) < most:
-			names = append(names, NameCount{f.Name, 1})
-		case !shape.Duplicates:
-			return names
-		}
-	}
-	return names
-}
-
 // Name makes a name fit for addresses: letters, digits and -._ stay, anything else becomes -. What
 // is left of a name that has no letter or digit would say nothing, so it is written in hexadecimal.
 func Name(from string) string {

@@ -9,9 +9,6 @@ import (
 	"github.com/headerglass/headerglass/web/internal/contrast"
 )
 
-// FewestHealthy is how many healthy messages a comparison needs.
-const FewestHealthy = contrast.FewestBaselineRows
-
 // Baseline is a source whose messages may not have failed.
 type Baseline struct {
 	query.Part

@@ -182,14 +182,6 @@ func clauseOf(c contrast.Condition) Clause {
 	return clause
 }
 
-// EqualValue returns the value of an explanation that is a single equality, as clauseOf has written it.
-func EqualValue(e Explanation) (value string, ok bool) {
-	if len(e.Clauses) != 1 {
-		return "", false
-	}
-	return strings.CutPrefix(e.Text, e.Clauses[0].Path+" "+equalSign)
-}
-
 func isConvertible(code uint8) bool {
 	kind := fieldtable.Kind(code)
 	return kind != fieldtable.KindTable && kind != fieldtable.KindArray && kind != fieldtable.KindVoid

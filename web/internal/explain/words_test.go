@@ -18,13 +18,3 @@ func TestWordsOf_AGoneTypeCanStillBeRestored(t *testing.T) {
 		t.Errorf("got %+v, want %+v", clauses[0], want)
 	}
 }
-
-func TestEqualValue(t *testing.T) {
-	for test, want := range map[contrast.Test]bool{contrast.Equal: true, contrast.Unequal: false} {
-		var e Explanation
-		e.Clauses, e.Text = wordsOf([]contrast.Condition{{Section: contrast.Header, Path: "tenant", Test: test, Value: "acme"}})
-		if value, ok := EqualValue(e); ok != want || (ok && value != "acme") {
-			t.Errorf("%s: got %q, %t, want acme only for an equality", e.Text, value, ok)
-		}
-	}
-}

@@ -314,9 +314,6 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			}
 		}
 		state(1, now)
-		// The history was called the spool once, and alerts written then still use these names.
-		state(oneIf(one.State == source.HistoryFull), "spool full")
-		state(oneIf(one.State == source.HistoryFailed), "spool failed")
 	}
 }
 

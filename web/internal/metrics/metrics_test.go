@@ -58,11 +58,11 @@ func TestMetricsAreThoseOfTheTable(t *testing.T) {
 	}
 }
 
-func TestBrokerState_KeepsTheSpoolNames(t *testing.T) {
+func TestBrokerState_NamesTheHistory(t *testing.T) {
 	for state, want := range map[source.State][]string{
-		source.Consuming:     {`"spool full"} 0`, `"spool failed"} 0`},
-		source.HistoryFull:   {`"spool full"} 1`, `"history full"} 1`, `"spool failed"} 0`},
-		source.HistoryFailed: {`"spool failed"} 1`, `"history failed"} 1`, `"spool full"} 0`},
+		source.Consuming:     {`"history full"} 0`, `"history failed"} 0`},
+		source.HistoryFull:   {`"history full"} 1`, `"history failed"} 0`},
+		source.HistoryFailed: {`"history failed"} 1`, `"history full"} 0`},
 	} {
 		page := scrape(t, state)
 		for _, sample := range want {

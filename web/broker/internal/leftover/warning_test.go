@@ -50,7 +50,7 @@ func TestTheBannerFindsTheCommandOfAWarning(t *testing.T) {
 		status.AddNote(source.NoteLeftQueue, warningOf(queues, (*removal).command))
 
 		var page strings.Builder
-		if err := shell.BrokerStrip(status, time.Time{}).Render(t.Context(), &page); err != nil {
+		if err := shell.StatusStrip(shell.Frame{Broker: status, Now: time.Time{}}).Render(t.Context(), &page); err != nil {
 			t.Fatal(err)
 		}
 		if got := html.UnescapeString(page.String()); !strings.Contains(got, "<span hidden>"+want+"</span>") {

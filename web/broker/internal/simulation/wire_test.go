@@ -17,8 +17,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/broker/internal/declare"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 const (
@@ -138,7 +138,7 @@ func (c *simConn) greet() {
 }
 
 func (c *simConn) beat() {
-	c.broker.after(broker.DefaultHeartbeat/2, func() {
+	c.broker.after(dial.DefaultHeartbeat/2, func() {
 		if !c.closed {
 			c.out <- wire.AppendHeartbeat(nil)
 			c.beat()

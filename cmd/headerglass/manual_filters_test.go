@@ -1,13 +1,41 @@
-package query
+package main
 
-// HelpEntry explains one form of a filter by an example.
-type HelpEntry struct {
-	Example, Meaning string
+import (
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+func TestManual_FilterExamplesCompile(t *testing.T) {
+	for _, e := range filterExamples() {
+		if _, err := query.Compile(e.Example); err != nil || strings.TrimSpace(e.Meaning) == "" {
+			t.Errorf("%s: got %v and the meaning %q", e.Example, err, e.Meaning)
+		}
+	}
 }
 
-// Help lists the language by examples, the everyday ones first.
-func Help() []HelpEntry {
-	return []HelpEntry{
+// typeNames has the names that the error for an unknown type offers.
+func typeNames() string {
+	_, err := query.Compile("type(a) = nothing")
+	return inPage(err.Error(), `the types are ([^.]+)`)
+}
+
+func propertyNames() string {
+	var names []string
+	properties, _ := query.Complete(archive.Snapshot{}, "$", 1, 1000)
+	for _, p := range properties {
+		names = append(names, p.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+type filterExample struct{ Example, Meaning string }
+
+// filterExamples is the table of filters.md, the everyday ones first.
+func filterExamples() []filterExample {
+	return []filterExample{
 		{`x-death`, `The message has this header, and its value is not the boolean false.`},
 		{`NOT x-death`, `The header is absent, or is the boolean false.`},
 		{`tenant = acme`, `The header tenant is acme. A value of any type matches if the page displays it as acme.`},
