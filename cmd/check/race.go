@@ -67,7 +67,7 @@ func raceBuildFlags() []string {
 func (o options) racedPackages() ([]string, error) {
 	if o.gate {
 		return []string{
-			"./web/broker", "./web/action", "./web/relay", "./web/live", "./web/budget", "./web/supervisor", "./web/watch",
+			"./web/broker", "./web/action", "./web/relay", "./web/live", "./web/budget", "./cmd/headerglass/internal/supervisor", "./web/watch",
 			"./fieldtable/archive",
 		}, nil
 	}

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/web/history"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // The keys that configuration files of release b182346 may have for a history. No flag has these names.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/web/sources"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // parseServe parses a command line and returns the sources that it names, each in a few words.

@@ -10,12 +10,12 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
 	"github.com/headerglass/headerglass/web/sources"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type demoCmd struct {

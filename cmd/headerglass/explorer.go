@@ -19,11 +19,11 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // shutdownTime bounds how long open requests may take to end after a signal.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/web/history"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // historyFlags say where messages are kept on disk, and for how long.

@@ -14,12 +14,12 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/sources"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // inputFlags say how query and export read files.

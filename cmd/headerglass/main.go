@@ -36,6 +36,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -44,7 +45,6 @@ import (
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/live"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // Exit codes. Scripts depend on them.

@@ -3,8 +3,8 @@ package main
 import (
 	"net"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/web"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // pageActionFlags let the page change queues.

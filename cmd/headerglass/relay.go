@@ -10,11 +10,11 @@ import (
 	"net"
 	"net/url"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/relay"
 	"github.com/headerglass/headerglass/web/sources"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type relayCmd struct {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/headerglass/headerglass/web/supervisor"
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 )
 
 type replayCmd struct {

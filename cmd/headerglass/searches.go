@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // isPattern reports whether the name of a queue is a pattern for several.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // sourceFlags say what is read, from where and how. A table of the configuration file has them,

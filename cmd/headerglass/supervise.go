@@ -6,10 +6,10 @@ import (
 	"log/slog"
 	"runtime/debug"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/contract"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // supervisorConfig returns what every command that opens sources has in common.

@@ -12,7 +12,7 @@
 // # The order of locks
 //
 // To avoid deadlocks, goroutines take the locks of each line from left to right. The first line is
-// that of web/supervisor, which starts the consumers.
+// that of cmd/headerglass/internal/supervisor, which starts the consumers.
 //
 //   - Supervisor.starting, Supervisor.mu, sources.Set.mu
 //   - session.subscribing, tracker.mu, counters.settling

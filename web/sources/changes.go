@@ -11,8 +11,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
-	"github.com/headerglass/headerglass/web/internal/explain"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/explain"
 )
 
 // Changes is what is different between two sides, the largest difference of shares first.

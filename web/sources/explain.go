@@ -12,7 +12,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/explain"
+	"github.com/headerglass/headerglass/web/sources/internal/explain"
 )
 
 // Insight says since when a group of failures is rising, and has the explanations of that.

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/explain"
+	"github.com/headerglass/headerglass/web/sources/internal/explain"
 )
 
 // Origin is the queues in which a group may have failed, and those that it is compared with.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // RiseOf returns when the matches of q became more frequent on its clock, or the zero time. It leaves the rest of

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
 	"github.com/headerglass/headerglass/web/internal/stamps"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // What the messages of a group share is found in two passes, which ride on those of the explanations.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // The size of a sample.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
 	"github.com/headerglass/headerglass/web/internal/stamps"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 const goneWords = " (changed over time: no longer in live traffic)"

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 func TestWordsOf_AGoneTypeCanStillBeRestored(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // stratum is a uniform sample of some messages, within a number of bytes. It has the messages whose priority is

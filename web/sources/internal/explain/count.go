@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // tally counts the messages of a group that a filter selects.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // Side is the messages on one side of a comparison, and their number.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // Baseline is a source whose messages may not have failed.

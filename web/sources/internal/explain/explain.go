@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
 
 // MaxGroups is how many groups are explained, the largest first.
