@@ -12,7 +12,8 @@ func TestTheSummaryOfACauseIsOfTheWholeCause(t *testing.T) {
 
 	summary, _ := attr(button, "data-text")
 	for _, want := range []string{
-		"ClassCastException: no int\n30 messages", "new since 2026-03-01 11:00 UTC", "In common: retries = 2 as longstr (100%, other failures 0%)",
+		"ClassCastException: no int\n30 messages", "first was sent at 2026-03-01 11:00 UTC",
+		"In common: retries = 2 as longstr (100%, other failures 0%)",
 		"\nFilter: $failure.cause = ",
 	} {
 		if !strings.Contains(summary, want) || strings.Contains(summary, "typed") {

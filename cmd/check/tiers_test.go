@@ -18,8 +18,8 @@ func TestPlan(t *testing.T) {
 	}{
 		{options{quick: true}, "tools format generated vet test"},
 		{options{}, standard},
-		{options{gate: true}, "tools modules format compile generated vet lint test race"},
-		{options{all: true}, "tools modules format compile generated vet static lint build planted test lake workers newest " +
+		{options{gate: true}, "tools modules format compile generated vet lint deadcode test race"},
+		{options{all: true}, "tools modules format compile generated vet static lint deadcode build planted test lake workers newest " +
 			"brokers clients figures pages race fuzz release siege"},
 		{options{soak: true}, standard + " lake"},
 		{options{bench: true}, "tools bench peers"},

@@ -11,9 +11,11 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestALimitStopsReadingASingleFile(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	lines := strings.Repeat(demoLines(1, 500, 0), 9)
@@ -45,6 +47,7 @@ func TestALimitStopsReadingASingleFile(t *testing.T) {
 }
 
 func TestParquetAnswersAsJSONLinesDoes(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	inBodies, err := os.ReadFile("testdata/dotnet/easynetq-default.jsonl")
 	noError(t, err)
