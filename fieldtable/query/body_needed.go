@@ -10,7 +10,7 @@ func (o *Operand) MayReadBody() bool { return o.condition.mayReadBody() }
 
 func mayReadBody(n node) (may bool) {
 	switch n := n.(type) {
-	case everything, damageCheck, contractCheck:
+	case everything, damageCheck:
 		return false
 	case negation:
 		return mayReadBody(n.of)
@@ -22,7 +22,7 @@ func mayReadBody(n node) (may bool) {
 		visit(n, func(c *condition) { may = may || c.mayReadBody() })
 		return may
 	}
-	return true
+	return true // such as violates(), which chooses its schema by the failure
 }
 
 // mayReadBody is also true of failures and their times, which some frameworks record in the body.
