@@ -334,7 +334,8 @@ export function start() {
     inspect();
     if (readingTop || currentSection()) scrollMessage();
   }
-  document.addEventListener("htmx:after:swap", arrived);
+  // This comes a moment after the swap, and the message may have been closed since.
+  document.addEventListener("htmx:after:swap", () => pane.firstElementChild && arrived());
   // htmx would load the page again on Back and Forward, and with it newer rows.
   document.addEventListener("htmx:before:history:restore", (event) => {
     if (!rows) return;

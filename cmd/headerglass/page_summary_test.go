@@ -20,7 +20,7 @@ func TestNodeEveryEngineCopiesSummariesOverPlainHTTP(t *testing.T) {
 }
 
 func copySummaries(t *testing.T, engine webdriver.Engine) {
-	const secret = "made-up-card-4711"
+	const secret = "made-up-card-4711" // #nosec G101 -- test data
 
 	a := startActing(t, sharedNode.Node(t))
 	a.deadLetters(0, nil)

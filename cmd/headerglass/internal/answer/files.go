@@ -24,7 +24,8 @@ func (q *Question) NeededOfFile(ctx context.Context, format string, soFar func()
 	// Counting only when the number of messages has doubled takes at most twice as long as one count.
 	read, next := 0, max(q.Rows, leastRead)
 	needed.Enough = func() bool {
-		if read++; read < next {
+		read++
+		if read < next {
 			return false
 		}
 		next *= 2

@@ -22,7 +22,7 @@ func noError(t *testing.T, err error) {
 
 func TestContentIsReadBackUnlessItsLineIsDamaged(t *testing.T) {
 	sizes := []int{0, 1, 2, 3, 20_000, 20_000, 100_000, 7}
-	bodyOf := func(i int) []byte { return bytes.Repeat([]byte{byte(i)}, sizes[i]) }
+	bodyOf := func(i int) []byte { return bytes.Repeat([]byte{"abcdefgh"[i]}, sizes[i]) }
 	headerOf := func(i int) []byte {
 		return wire.AppendContentHeaderPayload(nil, uint64(len(bodyOf(i))), wire.Property{Name: "type", Raw: bodyOf(i % 4)})
 	}
