@@ -105,10 +105,6 @@ func (a *actingOn) withUncheckedKey() (address string, others int) {
 	return parsed.String(), others
 }
 
-func (a *actingOn) permit(user, configure, write, read string) {
-	a.node.Do(a.t, http.MethodPut, "permissions/"+a.vhost+"/"+user, map[string]any{"configure": configure, "write": write, "read": read})
-}
-
 func TestNodeCompatUncheckedBCCNeedsConsent(t *testing.T) {
 	t.Parallel()
 	const permission = `configure, write and read permission on exchange "headerglass.to.`

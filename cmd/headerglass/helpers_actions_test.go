@@ -368,3 +368,7 @@ func (a *actingOn) killWhen(queue string, reached func() bool, command, flags st
 		return err == nil && q.Consumers == 0
 	})
 }
+
+func (a *actingOn) permit(user, configure, write, read string) {
+	a.node.Do(a.t, http.MethodPut, "permissions/"+a.vhost+"/"+user, map[string]any{"configure": configure, "write": write, "read": read})
+}
