@@ -3,6 +3,7 @@
 import { $, $$, num, on } from "./dom.js";
 import { eachList } from "./listevents.js";
 import { perList } from "./liststate.js";
+import { fetchPart } from "./update.js";
 
 const noneCut = "cut=0";
 const anyCut = "cut=any";
@@ -40,7 +41,7 @@ function drawLinks() {
  * @param {string} parameters
  */
 async function fetchNote(parameters) {
-  const response = await fetch(urlOf($("#export-count"), parameters), { headers: { "HX-Request": "true" }, signal: counting.signal });
+  const response = await fetchPart(urlOf($("#export-count"), parameters), counting.signal);
   if (response.status === 204) return;
   if (!response.ok) throw new Error(response.statusText);
 

@@ -2,6 +2,7 @@
 import { copy, copyBytes as copyRange, copyPart } from "./copy.js";
 import { $, $$, count, on, tell } from "./dom.js";
 import { currentSection } from "./message-sections.js";
+import { fetchPart, replaceURL } from "./update.js";
 
 let runs = []; // {o, e, parts: [element in the hex column, element in the ASCII column], role}
 let nodes = []; // {s, e, level, row}
@@ -59,7 +60,7 @@ function noteInURL(values) {
   const write = () => {
     const url = new URL(location);
     for (const [name, value] of Object.entries(values)) url.searchParams.set(name, value);
-    if (url.pathname === pathname && url.href !== location.href) history.replaceState(history.state, "", url);
+    if (url.pathname === pathname && url.href !== location.href) replaceURL(url);
   };
   clearTimeout(noting[first]);
   if (Date.now() - notedAt > restMs) write();
@@ -109,7 +110,7 @@ function refocus() {
   const name = followed;
   followed = null;
   if (document.activeElement && document.activeElement !== document.body) return;
-  const again = $$("a[hx-get], select", $("#inspector")).find((element) => nameOf(element) === name);
+  const again = $$("a[data-in-place], select", $("#inspector")).find((element) => nameOf(element) === name);
   (again?.closest(".menu")?.firstElementChild || again || $("#inspector")).focus({ preventScroll: true });
 }
 
@@ -206,7 +207,7 @@ function unselect() {
   const url = new URL(location);
   if (!url.searchParams.has("b")) return;
   url.searchParams.delete("b");
-  history.replaceState(history.state, "", url);
+  replaceURL(url);
 }
 
 /** Pins the row of the tree that begins at a byte: what was chosen among the bytes is chosen no more. */
@@ -229,17 +230,16 @@ let turning = 0;
 function turnTo(byte) {
   clearTimeout(turning); // so that only the row where the focus comes to rest counts
   turning = setTimeout(async () => {
-    const url = new URL($("#bytes [hx-get]").href);
+    const url = new URL($("#bytes [data-in-place]").href);
     url.searchParams.set("hex", byte);
     url.searchParams.delete("b");
-    const answer = await fetch(url, { headers: { "HX-Request": "true" } }).catch(() => null);
+    const answer = await fetchPart(url).catch(() => null);
     const page = answer?.ok && new DOMParser().parseFromString(await answer.text(), "text/html");
     const old = $("#bytes");
     const bytes = page && $("#bytes", page);
     // Meanwhile the reader may have gone on.
     if (!bytes || !old || pinned !== byte) return;
     old.replaceWith(bytes);
-    htmx.process(bytes);
     readBytes();
     pin(byte, "hex");
     cursor = byte;
@@ -467,7 +467,7 @@ export function start() {
   on("click", "#link", (_, button) => copy(new URL(button.dataset.link, location).href, "Link to this message"));
   on("click", ".copycode", () => copy($("pre.code").textContent, "Code"));
   on("click", ".copyas button", (_, button) => copyBytes(button.dataset.as));
-  on("click", "#inspector a[hx-get]", (_, link) => {
+  on("click", "#inspector a[data-in-place]", (_, link) => {
     followed = nameOf(link);
     requestedTab = link;
   });

@@ -7,6 +7,8 @@
 //   listcheck    it has arrived; detail is a Check. Cancel the event to load the page instead
 //   beforelist   it is about to be shown; detail is its Document, which a listener may still change
 //   list         it is shown; detail is an Update
+//
+// It sends "return" when Back or Forward has changed the URL within one list, which opens or closes a message.
 import { root } from "./dom.js";
 
 /**

@@ -26,12 +26,12 @@ var outliveTheirList = []struct{ file, names, because string }{
 	{"onward.js", "going", "the next list must abort it"},
 	{"outage.js", "troubles news hasRefused probing isServed isRefused", "they are of the connection"},
 	{"pulse.js", "isResending", "it lasts for one call"},
-	{"rows.js", "wanted loading awaited opening stepsAhead", "the next list must cancel the request for a message"},
+	{"rows.js", "loading opening stepsAhead", "the next list must cancel the request for a message"},
 	{"rows.js", "readingTop placedTop", "the open message keeps its place"},
 	{"steady.js", "mouse pressed", "they are of the user's hand"},
 	{"summary.js", "brushing", "it is of the user's hand"},
 	{"ticks.js", "undo", "it is for the next list"},
-	{"update.js", "wanted clicks request isLoading listName released", "they lead from one list to the next"},
+	{"update.js", "wanted clicks request isLoading listName shownURL released", "they lead from one list to the next"},
 	{"valuesearch.js", "timer request", "the next search must abort them"},
 }
 

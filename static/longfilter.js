@@ -3,6 +3,7 @@
 // a reload or a bookmark keeps working. A redirect cannot do that: nginx answers 502 if the header Location is long.
 import { $ } from "./dom.js";
 import { eachList } from "./listevents.js";
+import { replaceURL } from "./update.js";
 
 /** The longest path and query that the server takes; see maxTargetBytes. */
 const maxTarget = 32 << 10;
@@ -16,7 +17,7 @@ function spellOut() {
 
   for (const name of ["filter", "and"]) url.searchParams.delete(name);
   url.searchParams.set("q", box.dataset.long || box.defaultValue);
-  if (url.pathname.length + url.search.length <= maxTarget) history.replaceState(history.state, "", url);
+  if (url.pathname.length + url.search.length <= maxTarget) replaceURL(url);
 }
 
 eachList(spellOut);

@@ -66,6 +66,6 @@ export function markTab(name) {
 
   for (const link of $$("#inspector :is(#full, .title a[rel], .col)")) {
     link.href = onCurrentTab(link.href);
-    if (link.rel) link.setAttribute("hx-get", link.href);
+    if (link.rel) link.dataset.inPlace = link.href;
   }
 }

@@ -5,9 +5,10 @@ import { inspect, isInspected } from "./inspect.js";
 import { eachList, isUpdating } from "./listevents.js";
 import { perList } from "./liststate.js";
 import { currentSection, markTab, onCurrentTab, scrolledIn, scrollToSection, showsSections, tabAtTop } from "./message-sections.js";
-import { awaitAnswer, isLost, leave, report, troubleOf, unreachable } from "./outage.js";
-import { besideMessage, keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
-import { isAtOtherList, pushURL, showList } from "./update.js";
+import { isLost, leave, report } from "./outage.js";
+import { besideMessage, keepTab, restorePlace, scrolledBefore, withTab } from "./place.js";
+import { swapMessage } from "./swap.js";
+import { fetchMessage, pushURL, replaceURL, showList } from "./update.js";
 
 const rows = $("#rows");
 const pane = $("#inspector");
@@ -37,9 +38,7 @@ export function current() {
 
 const keyRepeatMs = 120;
 
-let wanted = null; // the next request for the inspector
-let loading = false;
-let awaited = null; // the one request whose answer may still replace the inspector
+let loading = null; // aborts the one request whose answer may still replace the inspector
 let opening = 0; // a timer, so that holding a key down opens only the message where it stops
 let stepsAhead = 0; // steps beyond the rows, which wait for the links of the message that is loading
 const hidden = perList(() => ({ listScroll: 0 })); // of the window, while a message hides the list or its cause
@@ -52,26 +51,51 @@ const shownSeq = () => $("article", pane)?.dataset.seq;
 const hasInvalidFilter = () => Boolean($("#q-error"));
 const focusedArrow = () => document.activeElement.closest("#inspector nav a")?.rel;
 
-/** Replaces what the inspector shows. Requests go one at a time, so that the last one wins. */
-export async function go(url, push = url) {
-  if (!window.htmx || !pane || root.dataset.view === "full") {
-    leave(() => location.assign(url));
+/** Opens a message beside the list, or on its own page. */
+function go(url) {
+  if (root.dataset.view === "full") leave(() => location.assign(url));
+  else showMessage(url);
+}
+
+/** Replaces what the inspector shows. Only the latest request counts. After Back, the URL is set already. */
+async function showMessage(url, returns = false) {
+  cancelRequest();
+  if (hasInvalidFilter() || isUpdating()) { // the message comes with the list that is on its way
+    showList(url);
+    if (isLost()) markShown();
     return;
   }
-  wanted = { url, push };
-  awaited = null;
-  if (loading) return;
 
-  loading = true;
-  while (wanted) {
-    const request = wanted;
-    wanted = null;
-    const arrow = focusedArrow();
-    await htmx.ajax("GET", request.url, { target: "#inspector", swap: "innerHTML", push: request.push }).catch(() => {});
-    if (arrow) $(`a[rel="${arrow}"]`, pane)?.focus({ preventScroll: true });
-  }
-  loading = false;
+  loading = new AbortController();
+  const { signal } = loading;
+  const answer = await fetchMessage(url, signal);
+  if (signal.aborted || !answer) return;
+
+  loading = null;
+  if (pane.scrollTop !== placedTop) readingTop = scrolledIn();
+  if (answer.trouble) return askWithList(url, answer.trouble);
+
+  if (isEvicted(url, answer.response)) keepLastCopy();
+  else showAnswer(answer, new URL(url, location).hash, returns);
   stepBeyondRows(0);
+}
+
+function showAnswer({ response, text }, hash, returns) {
+  // After Back, the message of an earlier run may have another number.
+  const { pathname, search } = new URL(response.url);
+  if (!returns) pushURL(pathname + search + hash);
+  else if (response.redirected) replaceURL(pathname + search);
+
+  const arrow = focusedArrow();
+  swapMessage(text);
+  arrived();
+  if (hash) document.getElementById(hash.slice(1))?.scrollIntoView();
+  if (arrow) $(`a[rel="${arrow}"]`, pane)?.focus({ preventScroll: true });
+}
+
+function cancelRequest() {
+  loading?.abort();
+  loading = null;
 }
 
 export function open(row) {
@@ -87,8 +111,7 @@ function cancelOpening() {
   clearTimeout(opening);
   opening = 0;
   stepsAhead = 0;
-  wanted = null;
-  awaited = null;
+  cancelRequest();
 }
 
 function select(seq) {
@@ -123,6 +146,7 @@ function stepBeyondRows(by) {
     return;
   }
   select("");
+  url.hash = ""; // the reader's place in the section is kept
   go(url.href);
 }
 
@@ -201,7 +225,7 @@ function enterSection(name, isClick) {
   if (name === $("article", pane)?.dataset.shows) return;
   markTab(name);
   if (isClick) pushURL(onCurrentTab(location.href));
-  else history.replaceState(history.state, "", onCurrentTab(location.href));
+  else replaceURL(onCurrentTab(location.href));
   keepTab();
 }
 
@@ -217,27 +241,16 @@ function markShown() {
 
 /**
  * Asks for a message that has not come together with its list, because update.js waits for the end of an outage.
+ * @param {string} url
  * @param {string} trouble
  */
-function askWithList(trouble) {
-  const url = awaited.request.action;
+function askWithList(url, trouble) {
   cancelOpening();
   if (!rows || hasInvalidFilter()) return leave(() => location.assign(url));
 
   markShown();
   report("list", trouble);
   showList(url);
-}
-
-/** Gives up the request for a message if it gets no answer. */
-function limitWait(ctx) {
-  const stopWaiting = awaitAnswer("message", () => ctx.request.abort());
-  document.addEventListener("htmx:finally:request", function end({ detail }) {
-    if (detail.ctx !== ctx) return;
-    document.removeEventListener("htmx:finally:request", end);
-    stopWaiting();
-    report("message", "");
-  });
 }
 
 function arrived() {
@@ -255,37 +268,34 @@ function arrived() {
     document.title = article ? `${article.dataset.title} · ${rest}` : rest;
     if (article) announce(`Message ${seq}`);
   }
-  if (!opening && !wanted) select(seq);
+  if (!opening) select(seq);
   if (article) keepTab();
   inspect();
   if (another) scrollMessage();
 }
 
-/** Decides whether an answer replaces the inspector. */
-function answered(event) {
-  const { ctx } = event.detail;
-  if (ctx !== awaited) return event.preventDefault();
-
-  const { response, request } = ctx;
-  if (ctx.hx.redirect) return noteRestart();
-  if (pane.scrollTop !== placedTop) readingTop = scrolledIn();
-
-  // A proxy answers in place of an explorer that is down.
-  const trouble = troubleOf(response.raw);
-  if (trouble && !ctx.text.includes('id="close"')) {
-    event.preventDefault();
-    return askWithList(trouble);
-  }
-
-  // After Back, the message of an earlier run may have another number.
-  if (response.raw.redirected && !ctx.push) history.replaceState(history.state, "", response.raw.url);
-
-  // What is open stays on the screen although the explorer has it no more.
+/** Whether a response says that the explorer no longer has the message that is open. */
+function isEvicted(url, response) {
   const path = (address) => new URL(address, location).pathname;
+  return response.status === 410 && $("#link") && path(url) === path($("#link").dataset.link);
+}
+
+/** What is open stays on the screen although the explorer has it no more. */
+function keepLastCopy() {
   const article = $("article", pane);
-  if (response.status !== 410 || !$("#link") || path(request.action) !== path($("#link").dataset.link)) return;
-  event.preventDefault();
   import("./lastcopy.js").then((last) => last.keep(article));
+}
+
+/** Follows Back or Forward within the list that is shown. */
+function followReturn() {
+  cancelOpening();
+  if (!messagePath.test(location.pathname)) return closeMessage();
+
+  // At once, because rows may arrive and j may be pressed before the message has loaded.
+  showInspector();
+  select($$("[data-seq] a", rows).find((link) => link.pathname === location.pathname)?.closest("tr").dataset.seq);
+  keepTab();
+  showMessage(location.origin + location.pathname + location.search, true);
 }
 
 /** @param {import("./listevents.js").Update} [update] */
@@ -308,7 +318,6 @@ function followLists() {
     if (shownSeq() && pane.scrollTop !== placedTop) readingTop = scrolledIn();
   });
   addEventListener("list", () => {
-    htmx.process(pane);
     if (root.dataset.view === "list") {
       pane.dataset.seq = "";
       readingTop = placedTop = 0;
@@ -334,36 +343,13 @@ export function start() {
     inspect();
     if (readingTop || currentSection()) scrollMessage();
   }
-  // This comes a moment after the swap, and the message may have been closed since.
-  document.addEventListener("htmx:after:swap", () => pane.firstElementChild && arrived());
-  // htmx would load the page again on Back and Forward, and with it newer rows.
-  document.addEventListener("htmx:before:history:restore", (event) => {
-    if (!rows) return;
+  addEventListener("return", followReturn);
+  pane?.addEventListener("click", (event) => {
+    const link = event.target.closest("a[data-in-place]");
+    if (!link || !plain(event)) return;
     event.preventDefault();
-    if (isAtOtherList() || isUpdating()) return; // update.js fetches that list
-
-    cancelOpening();
-    if (!messagePath.test(location.pathname)) return closeMessage();
-
-    // At once, because rows may arrive and j may be pressed before the message has loaded.
-    showInspector();
-    select($$("[data-seq] a", rows).find((link) => link.pathname === location.pathname)?.closest("tr").dataset.seq);
-    keepTab();
-    go(location.href, false);
+    showMessage(link.dataset.inPlace);
   });
-  document.addEventListener("htmx:before:request", (event) => {
-    awaited = event.detail.ctx;
-    Object.assign(awaited.request.headers, listHeaders());
-    if (hasInvalidFilter() || isUpdating()) { // the message comes with the list that is on its way
-      event.preventDefault();
-      showList(awaited.request.action);
-      if (isLost()) markShown();
-    } else {
-      limitWait(awaited);
-    }
-  });
-  document.addEventListener("htmx:after:request", answered);
-  document.addEventListener("htmx:error", ({ detail }) => detail.ctx === awaited && askWithList(unreachable));
 
   // The row that was pressed is the one that is meant, whatever has come under the pointer since.
   let pressed = null;
@@ -388,7 +374,7 @@ export function start() {
     }
     showList(here, link);
   });
-  // The arrows of a message do what j and k do. This captures the click before htmx follows the link.
+  // The arrows of a message do what j and k do. This captures the click before the link is followed.
   pane?.addEventListener("click", (event) => {
     const arrow = event.target.closest("a[rel=next], a[rel=prev]");
     if (!arrow || !rows || !plain(event)) return;

@@ -1,8 +1,5 @@
 // Package static holds the explorer's scripts and styles: embedded, named after their content so
 // that they can be cached for good, minified when the program starts, and compressed on first use.
-//
-// Folder vendor holds what others wrote; its SOURCES file says where each file is from, under which
-// licence, and what it hashes to.
 package static
 
 import (
@@ -23,7 +20,7 @@ import (
 	"github.com/tdewolff/minify/v2/js"
 )
 
-//go:embed *.css *.js *.svg vendor/*.js
+//go:embed *.css *.js *.svg
 var embedded embed.FS
 
 // File is one asset as it is served.
@@ -100,7 +97,7 @@ func (a *Assets) add(fsys fs.FS, name string, importers []string) (string, error
 		return "", err
 	}
 	ext := path.Ext(name)
-	if ext == ".js" && path.Dir(name) == "." {
+	if ext == ".js" {
 		var failed error
 		body = importSpecifier.ReplaceAllFunc(body, func(m []byte) []byte {
 			sub := importSpecifier.FindSubmatch(m)
@@ -132,12 +129,8 @@ func (a *Assets) add(fsys fs.FS, name string, importers []string) (string, error
 	return hashed, nil
 }
 
-// smaller leaves out of a script or style what only its reader needs. What others wrote stays as
-// they published it.
+// smaller leaves out of a script or style what only its reader needs.
 func smaller(name string, body []byte) ([]byte, error) {
-	if path.Dir(name) != "." {
-		return body, nil
-	}
 	var to bytes.Buffer
 	var err error
 	switch from := bytes.NewReader(body); path.Ext(name) {

@@ -1,14 +1,9 @@
 package static
 
 import (
-	"bufio"
 	"bytes"
 	"compress/gzip"
-	"crypto/sha256"
-	"encoding/hex"
 	"io"
-	"os"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,52 +11,12 @@ import (
 	"testing/fstest"
 )
 
-func TestVendoredSums(t *testing.T) {
-	f, err := os.Open("vendor/SOURCES")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	listed := map[string]string{}
-	name := ""
-	for s := bufio.NewScanner(f); s.Scan(); {
-		key, value, _ := strings.Cut(s.Text(), " ")
-		switch value = strings.TrimSpace(value); key {
-		case "file":
-			name = value
-		case "sha256":
-			listed[name] = value
-		}
-	}
-	entries, err := os.ReadDir("vendor")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range entries {
-		if e.Name() == "SOURCES" {
-			continue
-		}
-		body, err := os.ReadFile(path.Join("vendor", e.Name()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		sum := sha256.Sum256(body)
-		if got, want := hex.EncodeToString(sum[:]), listed[e.Name()]; got != want {
-			t.Errorf("vendor/%s hashes to %s; SOURCES says %q", e.Name(), got, want)
-		}
-		delete(listed, e.Name())
-	}
-	for name := range listed {
-		t.Errorf("SOURCES names %s, which is not there", name)
-	}
-}
-
 func TestEmbeddedFiles(t *testing.T) {
 	a, err := New()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"app.css", "app.js", "prefs.js", "icon.svg", "vendor/htmx-4.0.1.min.js"} {
+	for _, name := range []string{"app.css", "app.js", "prefs.js", "icon.svg"} {
 		hashed := a.URL(name)
 		f, ok := a.Lookup(hashed)
 		if !ok || f.Name != hashed || len(f.Body) == 0 {
@@ -89,9 +44,9 @@ func TestEmbeddedFiles(t *testing.T) {
 var staticImport = regexp.MustCompile(`(?:\bfrom|\bimport)"\./([^"]+)"`)
 
 // The first view waits for prefs.js, app.js, and whatever they import statically. Each is compressed by itself, as it
-// travels. The bound is on what is written here, so htmx comes on top.
+// travels.
 func TestScriptsAreSmall(t *testing.T) {
-	const bound = 32_500
+	const bound = 33_000
 
 	a, err := New()
 	if err != nil {
@@ -162,12 +117,5 @@ func TestWhatCannotBeMinified(t *testing.T) {
 	if _, err := load(fstest.MapFS{"a.js": {Data: []byte("const = 1")}}); err == nil ||
 		!strings.Contains(err.Error(), "a.js") {
 		t.Errorf("a script with a syntax error: %v", err)
-	}
-	a, err := load(fstest.MapFS{"vendor/a.js": {Data: []byte("const  a = 1 // theirs")}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if f, _ := a.Lookup(a.URL("vendor/a.js")); string(f.Body) != "const  a = 1 // theirs" {
-		t.Errorf("a vendored file is served as %q", f.Body)
 	}
 }

@@ -1,6 +1,6 @@
 // @ts-check
-// Makes this page look like the server's page of another list. It morphs the whole body, so that no link or form can
-// be forgotten and keep the previous filter.
+// Makes this page look like the server's page of another list or message. For a list it morphs the whole body, so that
+// no link or form can be forgotten and keep the previous filter.
 import { $, $$, announce, root } from "./dom.js";
 import { resetAround } from "./liststate.js";
 import { morph } from "./morph.js";
@@ -35,4 +35,11 @@ export function swap(page) {
     Object.assign(root.dataset, { view, queue });
   });
   announce($("#total")?.textContent ?? "");
+}
+
+/** @param {string} html the content of the inspector */
+export function swapMessage(html) {
+  const focused = document.activeElement;
+  $("#inspector").replaceChildren(...new DOMParser().parseFromString(html, "text/html").body.childNodes);
+  if (focused?.id && !focused.isConnected) document.getElementById(focused.id)?.focus({ preventScroll: true });
 }

@@ -1,11 +1,13 @@
 // @ts-check
-// Changes the list without loading a page: this fetches the server's page for the new URL, and swap.js shows it.
-// Only the latest request counts, and it carries every change since the list that is shown. In an outage it stays on
-// its way until the server answers.
+// Changes the page without loading it: this fetches a list or a message and keeps the history, and swap.js shows them.
+//
+// Only the latest request for a list counts, and it carries every change since the list that is shown. In an outage it
+// stays on its way until the server answers.
 import { combine } from "./combine.js";
 import { $, $$, root } from "./dom.js";
 import { noteRequest } from "./liststate.js";
-import { fetchUntilAnswered, isLost, leave, report } from "./outage.js";
+import { awaitAnswer, fetchUntilAnswered, isLost, leave, report, troubleOf, unreachable } from "./outage.js";
+import { listHeaders, noteRestart } from "./place.js";
 import { hasSameShape, swap } from "./swap.js";
 
 /** Export and the actions take the messages of the list that is shown, which the user has just turned away from. */
@@ -21,15 +23,26 @@ let isLoading = false;
 /** Each entry of the history names its list, since opening a message adds entries too. */
 const newListName = () => String(Math.random());
 let listName = history.state?.list ?? newListName();
-const entry = () => ({ htmx: true, list: listName }); // htmx ignores Back to an entry without its mark
+const entry = () => ({ list: listName });
+const nameEntry = () => history.state?.list || history.replaceState(entry(), "");
+/** What the page shows. Back and Forward change the location first. */
+let shownURL = new URL(location.href);
 
 /** Whether Back or Forward has led to an entry of a list other than the one that is shown. */
-export const isAtOtherList = () => (history.state?.list ?? listName) !== listName;
+const isAtOtherList = () => (history.state?.list ?? listName) !== listName;
 
 /** @param {string} url */
 export function pushURL(url) {
+  nameEntry();
   history.pushState(entry(), "", url);
+  shownURL = new URL(location.href);
   dispatchEvent(new Event("urlchange"));
+}
+
+/** @param {string | URL} url */
+export function replaceURL(url) {
+  history.replaceState(history.state, "", url);
+  shownURL = new URL(location.href);
 }
 
 /** @param {string} name @param {unknown} [detail] */
@@ -76,6 +89,7 @@ function load(url) {
 function enter(url, returns) {
   listName = returns ? history.state.list : newListName();
   history[returns || isHere(url) ? "replaceState" : "pushState"](entry(), "", url.pathname + url.search + url.hash);
+  shownURL = url;
 }
 
 /** @type {Promise<unknown>} A click needs both its ends on one element, so no list is shown while a button is down. */
@@ -174,21 +188,78 @@ export function showClick(parameters, alone, control) {
   fetchList(url, control, false);
 }
 
-if ($("#rows")) {
-  const nameEntry = () => history.state?.list || history.replaceState(entry(), "");
-  nameEntry();
+/**
+ * Asks the server for a part of the page.
+ * @param {string | URL} href
+ * @param {AbortSignal} [signal]
+ */
+export function fetchPart(href, signal) {
+  const { pathname, search } = new URL(href, location.href);
+  const headers = { Accept: "text/html", "Headerglass-Part": "true", ...listHeaders() };
+  return fetch(location.origin + pathname + search, { headers, signal });
+}
 
-  addEventListener("popstate", () => {
-    nameEntry(); // a link to a fragment adds an entry without a state
-    if (!isAtOtherList()) return cancel();
+/**
+ * Fetches the content of the inspector, and gives up if no answer comes.
+ * @param {string} href
+ * @param {AbortSignal} signal
+ * @returns {Promise<{response: Response, text: string} | {trouble: string} | null>} null if a page is loaded instead
+ */
+export async function fetchMessage(href, signal) {
+  const attempt = new AbortController();
+  signal.addEventListener("abort", () => attempt.abort());
+  const stopWaiting = awaitAnswer("message", () => attempt.abort());
 
+  try {
+    const response = await fetchPart(href, attempt.signal);
+    const text = await response.text();
+    signal.throwIfAborted();
+    if (loadsInstead(response)) return null;
+
+    // A proxy answers in place of an explorer that is down.
+    const trouble = troubleOf(response);
+    return trouble && !text.includes('id="close"') ? { trouble } : { response, text };
+  } catch {
+    return { trouble: unreachable };
+  } finally {
+    stopWaiting();
+    report("message", "");
+  }
+}
+
+/**
+ * Loads a page if the login has expired, or if the numbers of the rows have lost their meaning.
+ * @param {Response} response
+ */
+function loadsInstead({ status, headers }) {
+  const current = headers.get("Headerglass-Load");
+  if (current) noteRestart();
+  if (!current && status !== 401) return false;
+
+  load(new URL(current ?? "", location.href));
+  return true;
+}
+
+/** Shows the entry of the history that Back or Forward has led to. Loading it would bring newer rows. */
+function showEntry() {
+  nameEntry(); // a link to a fragment adds an entry without a state
+  if (isAtOtherList()) {
     clicks = [];
-    fetchList(new URL(location.href), undefined, true);
-  });
-  document.addEventListener("htmx:before:history:update", (event) => {
-    event.preventDefault();
-    pushURL(/** @type {CustomEvent} */ (event).detail.history.path);
-  });
+    return fetchList(new URL(location.href), undefined, true);
+  }
+
+  cancel();
+  if (isHere(shownURL)) return;
+
+  shownURL = new URL(location.href);
+  send("return");
+}
+
+if (!$("#rows")) {
+  addEventListener("popstate", () => history.state?.list && !isHere(shownURL) && location.reload());
+} else {
+  nameEntry();
+  addEventListener("popstate", showEntry);
 
   addEventListener("outage", () => wanted && setBusy(true));
   addEventListener("pointerdown", (event) => event.button || awaitRelease(), { capture: true });

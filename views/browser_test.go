@@ -65,7 +65,7 @@ func fixtureServer(t testing.TB, feed func(*websocket.Conn), opens chan<- *http.
 				in.Links.State.Tab = r.URL.Query().Get("tab")
 				onTab.Opened = &in
 				component := Document(onTab)
-				if r.Header.Get("HX-Request") == "true" {
+				if r.Header.Get("Headerglass-Part") == "true" {
 					component = InspectorPane(f.page.Links, &in, nil)
 				}
 				if err := component.Render(r.Context(), w); err != nil && r.Context().Err() == nil {

@@ -50,7 +50,7 @@ func longHeadersSite(t *testing.T) string {
 		p.Opened = new(opened.Build(message, options))
 
 		page := Document(p)
-		if r.Header.Get("HX-Request") == "true" {
+		if r.Header.Get("Headerglass-Part") == "true" {
 			page = InspectorPane(p.Links, p.Opened, nil)
 		}
 		_ = page.Render(r.Context(), w) // fails if the browser has moved on

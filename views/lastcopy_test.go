@@ -25,7 +25,7 @@ func TestLastCopy(t *testing.T) {
 	var gone atomic.Bool
 	behind := fixtureServer(t, silent, nil).Config.Handler
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if gone.Load() && r.Header.Get("HX-Request") == "true" {
+		if gone.Load() && r.Header.Get("Headerglass-Part") == "true" {
 			http.Error(w, "evicted", http.StatusGone)
 			return
 		}

@@ -18,9 +18,8 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 )
 
-// InspectorPane is what stands inside #inspector: the answer to a request with "HX-Request: true"
-// for /m/{seq} (unless it also has "HX-History-Restore-Request"). It draws an opened message, or
-// the problem in its place, or neither.
+// InspectorPane is what stands inside #inspector: the answer to a request with "Headerglass-Part: true"
+// for /m/{seq}. It draws an opened message, or the problem in its place, or neither.
 func InspectorPane(links address.Links, in *opened.Opened, problem *kit.Problem) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -127,7 +126,7 @@ func Document(p Page) templ.Component {
 				var templ_7745c5c3_Var4 string
 				templ_7745c5c3_Var4, templ_7745c5c3_Err = templruntime.NewAttributeExpression(p.SourceHeading() + "s").Resolve(ctx)
 				if templ_7745c5c3_Err != nil {
-					return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/pages.templ`, Line: 49, Col: 79}
+					return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/pages.templ`, Line: 48, Col: 79}
 				}
 				_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var4)
 				if templ_7745c5c3_Err != nil {

@@ -297,7 +297,7 @@ func arrayServer(t *testing.T) *httptest.Server {
 		})
 		p.Opened = &in
 		page := Document(p)
-		if r.Header.Get("HX-Request") == "true" {
+		if r.Header.Get("Headerglass-Part") == "true" {
 			page = InspectorPane(p.Links, p.Opened, nil)
 		}
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")

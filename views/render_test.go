@@ -47,7 +47,7 @@ func TestPagesHoldNoInlineCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	tag := regexp.MustCompile(`<[a-zA-Z][^>]*>`)
-	forbidden := regexp.MustCompile(`(?i)\s(style|on[a-z]+|hx-on[^=]*|hx-vals|srcdoc)\s*=|javascript:`)
+	forbidden := regexp.MustCompile(`(?i)\s(style|on[a-z]+|srcdoc)\s*=|javascript:`)
 	scripts := 0
 	for _, f := range fixtures(t, assets) {
 		html := viewtest.Render(t, fixturePage(f))

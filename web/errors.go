@@ -348,7 +348,7 @@ func (s *Server) errorFormat(r *http.Request, f failure) format {
 	}
 	accept := r.Header.Get("Accept")
 	switch {
-	case strings.Contains(accept, "text/html"), r.Header.Get("Hx-Request") == "true":
+	case strings.Contains(accept, "text/html"), params.WantsPart(r):
 		return formatHTML
 	case strings.Contains(accept, "application/json"):
 		return formatJSON

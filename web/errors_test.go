@@ -71,11 +71,11 @@ func TestErrorPages(t *testing.T) {
 			if text(r.html()) == "" {
 				t.Errorf("%s: an empty page", tt.path)
 			}
-			if part := f.get(tt.path, "HX-Request", "true").want(tt.status).wantText(tt.title); strings.Contains(
+			if part := f.get(tt.path, "Headerglass-Part", "true").want(tt.status).wantText(tt.title); strings.Contains(
 				string(part.body),
 				"<html",
 			) {
-				t.Errorf("%s: htmx gets a whole page", tt.path)
+				t.Errorf("%s: a script gets a whole page", tt.path)
 			}
 			f.get(tt.path, "Accept", "application/json").want(tt.status).json()
 			f.get(tt.path).want(tt.status).wantHeader("Content-Type", "text/plain; charset=utf-8")

@@ -138,7 +138,7 @@ func (s *Server) serveExportBodies(w http.ResponseWriter, r *http.Request) error
 	note.UndecidedCut, note.Unreadable = undecided.Cut, undecided.Unreadable
 	note.Parameters = announce(count).Encode()
 	note.Command = acting.ExportCommand(&req, count, undecided)
-	if wantsPart(r) {
+	if params.WantsPart(r) {
 		return s.render(w, r, http.StatusOK, listing.ExportNote(s.links(&req), note))
 	}
 

@@ -39,7 +39,7 @@ func (f *fixture) addBodies(n, size int) {
 // announces checks the menu's note, and returns the parameters of its links.
 func (f *fixture) announces(query, says string) string {
 	f.t.Helper()
-	note := f.get("/cut-bodies?"+query, "HX-Request", "true").want(http.StatusOK).wantText(says)
+	note := f.get("/cut-bodies?"+query, "Headerglass-Part", "true").want(http.StatusOK).wantText(says)
 	return html.UnescapeString(string(regexp.MustCompile(`data-parameters="([^"]*)"`).FindSubmatch(note.body)[1]))
 }
 
@@ -109,7 +109,7 @@ func (f *fixture) addOrders(n, padding int) {
 
 func (f *fixture) exportNote(filter string) string {
 	f.t.Helper()
-	note := f.get("/cut-bodies?q="+url.QueryEscape(filter), "HX-Request", "true").want(http.StatusOK)
+	note := f.get("/cut-bodies?q="+url.QueryEscape(filter), "Headerglass-Part", "true").want(http.StatusOK)
 	return html.UnescapeString(string(note.body))
 }
 

@@ -111,10 +111,9 @@ func inert(t *testing.T, where string, root *html.Node) {
 				switch {
 				case strings.HasPrefix(strings.ToLower(a.Key), "on"),
 					a.Key == "style",
-					strings.HasPrefix(a.Key, "hx-on"),
 					a.Key == "srcdoc":
 					t.Errorf("%s: attribute %s=%q of %s", where, a.Key, a.Val, n.Data)
-				case a.Key == "href", a.Key == "src", a.Key == "action", a.Key == "hx-get":
+				case a.Key == "href", a.Key == "src", a.Key == "action", a.Key == "data-in-place":
 					if !strings.HasPrefix(a.Val, "/") && !strings.HasPrefix(a.Val, "#") ||
 						strings.HasPrefix(a.Val, "//") {
 						t.Errorf("%s: %s=%q leads away", where, a.Key, a.Val)
@@ -238,7 +237,7 @@ func FuzzRequest(f *testing.F) {
 	fix.addHostile()
 	fix.addSpecimens()
 	f.Fuzz(func(t *testing.T, path, query string) {
-		for _, header := range []http.Header{{}, {"Accept": {"text/html"}}, {"Hx-Request": {"true"}}} {
+		for _, header := range []http.Header{{}, {"Accept": {"text/html"}}, {"Headerglass-Part": {"true"}}} {
 			r := &http.Request{
 				Method:     http.MethodGet,
 				Host:       "localhost",

@@ -208,7 +208,7 @@ func TestNothingIsDecodedUntilOpened(t *testing.T) {
 		t.Errorf("%v decodes after one message was opened, want 1", n)
 	}
 	f.get("/api/messages/6").want(http.StatusOK)
-	f.get("/m/7", "HX-Request", "true").want(http.StatusOK)
+	f.get("/m/7", "Headerglass-Part", "true").want(http.StatusOK)
 	f.get("/metrics").wantText("\nheaderglass_full_decodes_total 3\n")
 }
 

@@ -33,12 +33,12 @@ import (
 )
 
 // serveMessage serves one message: the whole page, or what stands in the inspector
-// when htmx asks for it.
+// when a script asks for it.
 func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.parsePage(r)
 	if s.isFromStaleList(r, &req, err) {
-		w.Header().Set("Hx-Redirect", s.ownURL(r))
-		w.WriteHeader(http.StatusNoContent)
+		w.Header().Set(loadHeader, s.ownURL(r))
+		http.Error(w, "This list is out of date. Load the page again.", http.StatusConflict)
 		return nil
 	}
 	if err != nil {
@@ -74,7 +74,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	hideLeft(&req)
-	partial := wantsPart(r)
+	partial := params.WantsPart(r)
 	var p views.Page
 	if partial || req.Full {
 		p.Frame, p.Bar.Query = s.frame(&req), req.Q

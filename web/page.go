@@ -48,7 +48,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 }
 
 // errorPage writes f as a page of its own, or as the inspector's content when
-// htmx asks for that.
+// a script asks for that.
 func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	// The state in the address is worth keeping as far as it can be read; the
 	// parse of a broken part is what may have failed.
@@ -78,7 +78,7 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	frame.Reload = errors.Is(f.Err, sources.ErrStillReading)
 	frame.Title = problem.Title
 	page := views.ErrorPage(frame, problem)
-	if wantsPart(r) {
+	if params.WantsPart(r) {
 		page = views.InspectorPane(frame.Links, nil, problem)
 	}
 	if err := s.render(w, r, f.Status, page); err != nil && r.Context().Err() == nil {
@@ -184,11 +184,6 @@ func (s *Server) thenURL(r *http.Request) string {
 	return then.RequestURI()
 }
 
-// wantsPart reports whether htmx asks for the content of the inspector alone.
-func wantsPart(r *http.Request) bool {
-	return r.Header.Get("Hx-Request") == "true" && r.Header.Get("Hx-History-Restore-Request") != "true"
-}
-
 // render writes a component as a page, or as part of one. An answer that is collected can still
 // become an error page when it fails.
 func (s *Server) render(w http.ResponseWriter, r *http.Request, status int, c templ.Component) error {
@@ -197,7 +192,7 @@ func (s *Server) render(w http.ResponseWriter, r *http.Request, status int, c te
 	}
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
-	h.Add("Vary", "HX-Request")
+	h.Add("Vary", params.PartHeader)
 	w.WriteHeader(status)
 	return c.Render(s.withCopyRight(r.Context(), s.mayCopy(r)), w)
 }

@@ -141,7 +141,7 @@ func (s *Server) pastePage(
 	case wantsCopy(r) && form.Opened != nil:
 		text, ok := opened.Copy(form.Opened.Message, req.Query.Dialect, r.URL.Query().Get("part"), req.At)
 		return serveCopy(w, text, ok)
-	case wantsPart(r) && form.Opened != nil:
+	case params.WantsPart(r) && form.Opened != nil:
 		return s.render(w, r, http.StatusOK, views.InspectorPane(page.Links, form.Opened, nil))
 	}
 	return s.render(w, r, http.StatusOK, views.PastePage(page, form))

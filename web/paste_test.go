@@ -137,7 +137,7 @@ func TestInspectKeepsTheBytesInItsLinks(t *testing.T) {
 		if !strings.Contains(shown, "samples") && !strings.Contains(shown, "after") { // a link may lead to one field alone
 			t.Errorf("%s: got %.300q, want one of the fields", href, shown)
 		}
-		part := f.get(href, "HX-Request", "true").want(http.StatusOK)
+		part := f.get(href, "Headerglass-Part", "true").want(http.StatusOK)
 		if bytes.Contains(part.body, []byte("<html")) {
 			t.Errorf("%s: a whole page where a part was asked for", href)
 		}

@@ -16,6 +16,9 @@ const (
 	clockHeader = "Headerglass-Clock" // its parameter time
 )
 
+// loadHeader gives a script the URL of the page that must be loaded in place of its own.
+const loadHeader = "Headerglass-Load"
+
 // runOf identifies the numbering of a list's messages. It begins anew with each start of the explorer, and each time
 // that a queue is opened from the page.
 func (s *Server) runOf(req *params.Request) string {

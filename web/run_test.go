@@ -18,18 +18,18 @@ func TestAMessageIsNotShownBesideStaleRows(t *testing.T) {
 		return run
 	}
 	const link = "/s/late/m/1?tab=body"
-	beside := func(run string) *response { return f.get(link, "HX-Request", "true", runHeader, run) }
+	beside := func(run string) *response { return f.get(link, "Headerglass-Part", "true", runHeader, run) }
 
 	first := open()
-	beside(first).want(http.StatusNotFound).wantHeader("Hx-Redirect", "")
-	beside("2020-01-01T00:00:00Z").wantHeader("Hx-Redirect", link)
+	beside(first).want(http.StatusNotFound).wantHeader(loadHeader, "")
+	beside("2020-01-01T00:00:00Z").wantHeader(loadHeader, link)
 
 	f.sources.Remove("late")
-	beside(first).wantHeader("Hx-Redirect", link)
+	beside(first).wantHeader(loadHeader, link)
 
 	second := open()
-	beside(first).wantHeader("Hx-Redirect", link)
-	beside(second).wantHeader("Hx-Redirect", "")
+	beside(first).wantHeader(loadHeader, link)
+	beside(second).wantHeader(loadHeader, "")
 }
 
 func TestLinksToTheListAvoidAFirstPage(t *testing.T) {

@@ -463,7 +463,7 @@ func (f *fixture) shownOf(seq string, row *html.Node) func(func(string, []string
 	lines := map[string][]string{}
 	shownLines(row, lines)
 	for _, tab := range []string{"", "body", "properties", "open"} {
-		shownLines(f.get("/m/"+seq+"?tab="+tab, "Hx-Request", "true").want(http.StatusOK).html(), lines)
+		shownLines(f.get("/m/"+seq+"?tab="+tab, "Headerglass-Part", "true").want(http.StatusOK).html(), lines)
 	}
 
 	return func(yield func(string, []string) bool) {

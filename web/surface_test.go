@@ -87,7 +87,7 @@ func TestBasePath(t *testing.T) {
 			t.Errorf("%s: %d rows", path, len(got))
 		}
 		for n := range page.html().Descendants() {
-			for _, name := range []string{"href", "src", "action", "hx-get", "data-url"} {
+			for _, name := range []string{"href", "src", "action", "data-in-place", "data-url"} {
 				if v, ok := attr(n, name); ok && strings.HasPrefix(v, "/") && !strings.HasPrefix(v, "/glass/") {
 					t.Errorf("%s=%q leaves the base path", name, v)
 				}
@@ -199,15 +199,9 @@ func TestMessagePage(t *testing.T) {
 		if href, _ := attr(current, "href"); !strings.HasPrefix(href, "/m/"+seq) {
 			t.Errorf("message %s: %q is marked as current", seq, href)
 		}
-		part := f.get("/m/"+seq, "HX-Request", "true").want(http.StatusOK)
+		part := f.get("/m/"+seq, "Headerglass-Part", "true").want(http.StatusOK)
 		if bytes.Contains(part.body, []byte("<html")) || len(part.rows()) > 0 {
 			t.Errorf("the partial of %s has the whole page", seq)
-		}
-		if whole := f.get("/m/"+seq, "HX-Request", "true", "HX-History-Restore-Request", "true"); !bytes.Contains(
-			whole.body,
-			[]byte("<html"),
-		) {
-			t.Errorf("restoring history gives only a part of %s", seq)
 		}
 	}
 	f.get("/m/60?q=%28").want(http.StatusOK) // a broken filter does not hide the message

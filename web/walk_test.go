@@ -134,7 +134,7 @@ func TestEveryLinkWorks(t *testing.T) {
 			t.Fatal(err)
 		}
 		for n := range doc.Descendants() {
-			for _, name := range []string{"href", "src", "action", "hx-get", "data-latest", "data-page", "data-complete", "data-summary"} {
+			for _, name := range []string{"href", "src", "action", "data-in-place", "data-latest", "data-page", "data-complete", "data-summary"} {
 				v, ok := attr(n, name)
 				if !ok || strings.HasPrefix(v, "#") || v == "" {
 					continue

@@ -57,7 +57,7 @@ func (g *listGate) serve(w http.ResponseWriter, r *http.Request, next http.Handl
 		defer g.websockets.Add(-1)
 	case strings.Contains(r.URL.Path, "/export"), strings.HasSuffix(r.URL.Path, "/actions"):
 		g.takes.Add(1)
-	case r.Header.Get("Accept") == "text/html" && r.Header.Get("HX-Request") == "":
+	case r.Header.Get("Accept") == "text/html" && r.Header.Get("Headerglass-Part") == "":
 		g.mu.Lock()
 		opened := g.opened
 		if g.replace != nil {

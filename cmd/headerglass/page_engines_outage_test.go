@@ -136,7 +136,7 @@ func (j *listJourney) clickDuringOutage(fault http.HandlerFunc, reason string) {
 	j.awaitOutage(reason)
 	j.endOutage()
 	j.Await("the message opens", `window.isFirstPage && $("#inspector article").dataset.seq`, seq)
-	j.CheckErrors("console.error: htmx: htmx:error")
+	j.CheckErrors()
 }
 
 func (j *listJourney) getNoAnswer() {

@@ -2,7 +2,7 @@ package main
 
 import "testing"
 
-// htmx reports a swap a moment after it has made it, and Escape can come in between.
+// Escape comes at the first moment after the message has been put in its place.
 func TestNodeAMessageThatIsClosedAsItArrivesStaysClosed(t *testing.T) {
 	_, site := serveFailedOrders(t)
 	u := visitList(t, site, "")
@@ -11,8 +11,11 @@ func TestNodeAMessageThatIsClosedAsItArrivesStaysClosed(t *testing.T) {
 
 	u.runScript(`(() => {
 		const escape = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "Escape", bubbles: true }));
-		document.addEventListener("htmx:after:settle", escape, { once: true });
-		document.addEventListener("htmx:after:swap", () => (window.swapped = true));
+		new MutationObserver((_, observer) => {
+			observer.disconnect();
+			escape();
+			setTimeout(() => (window.swapped = true), 50);
+		}).observe(document.querySelector("#inspector"), { childList: true });
 		return true;
 	})()`)
 	u.use(rowCell(2))

@@ -103,11 +103,12 @@ func exportWithBody(b *testing.B, body []byte) string {
 // timeNextClick sets window.painted to a promise of milliseconds. A task that is posted from a frame's callback runs
 // once that frame is painted.
 const timeNextClick = `void (window.painted = new Promise((resolve) => {
-	addEventListener("click", (click) => document.addEventListener("htmx:after:swap", () => requestAnimationFrame(() => {
+	addEventListener("click", (click) => new MutationObserver((_, observer) => requestAnimationFrame(() => {
+		observer.disconnect();
 		const channel = new MessageChannel();
 		channel.port1.onmessage = () => resolve(performance.now() - click.timeStamp);
 		channel.port2.postMessage(0);
-	}), { once: true }), { once: true, capture: true });
+	})).observe(document.querySelector("#inspector"), { childList: true }), { once: true, capture: true });
 }))`
 
 // timeClicks opens one message after another. The first is not counted, because it also waits for the page's scripts and fonts.

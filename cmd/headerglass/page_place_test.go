@@ -213,7 +213,9 @@ func TestARowThatComesAfterItsMessageIsMarked(t *testing.T) {
 	p := watchDemo(t, "1", 1280, 2)
 	seq := p.openFirstRow()
 	p.reads("#pill:not([hidden])", "new")
-	p.runScript(fmt.Sprintf(`htmx.ajax("GET", "/m/%d", {target: "#inspector", push: "true"})`, seq+1)) // as the arrow to a newer message does
+	// As the arrow to a newer message does.
+	p.runScript(fmt.Sprintf(`{ const link = document.createElement("a"); link.dataset.inPlace = "/m/%d";
+		document.querySelector("#inspector").append(link); link.click() }`, seq+1))
 	p.showsMessage(seq+1, "headers")
 
 	p.hitAmong("#pill button", "Show")

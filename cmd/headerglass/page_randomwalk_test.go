@@ -224,7 +224,7 @@ func (w *randomWalk) anyStep() string {
 	inPlace := []string{"#rows [data-seq] td", "#rows [data-seq] td", ".panetabs a", "#inspector a[rel]", "#close", "#q", "#live", "#pill button"}
 	elsewhere := []string{
 		"#sections a", "#messages", ".rows thead a", "#reset-columns", "#keys a", ".pager a", ".rowtools > a", "#tree .name",
-		".picker summary", ".picker a", "#inspector .summary summary", "#inspector .summary .sheet a[hx-get]",
+		".picker summary", ".picker a", "#inspector .summary summary", "#inspector .summary .sheet a[data-in-place]",
 		"#main .cause", ".problem .button", ".ask .go", "#opened button",
 	}
 	// The pages without a list are few of the targets, so these come first where they are shown.

@@ -128,7 +128,7 @@ func RemovedValue() templ.Component {
 
 // InPlace makes a link inside the inspector replace the inspector alone.
 func InPlace(url string) templ.Attributes {
-	return templ.Attributes{"hx-get": url, "hx-target": "#inspector", "hx-swap": "innerHTML", "hx-push-url": "true"}
+	return templ.Attributes{"data-in-place": url}
 }
 
 // Route is where a message was published to.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/internal/params"
 )
 
 // ErrRole refuses a login whose role is not enough for a route.
@@ -106,8 +107,7 @@ func (g *Gate) refuse(w http.ResponseWriter, r *http.Request, route Route, err e
 	case !errors.Is(err, access.ErrLogin):
 	case !g.Guard.SignsOn() || offered || route.Path == PathPassword:
 		g.Guard.Challenge(w.Header())
-	case r.Header.Get("Hx-Request") != "":
-		w.Header().Set("Hx-Refresh", "true") // a script cannot follow to the provider, but the page can
+	case params.WantsPart(r): // a script cannot follow to the provider, so it loads the page, which can
 	case r.Method == http.MethodGet && wantsPage(r):
 		back := *r.URL
 		back.Path, back.RawPath = route.Path, ""

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
-	"slices"
 	"strings"
 )
 
@@ -65,14 +64,11 @@ func addRecorder(response *http.Response) error {
 }
 
 // CheckErrors fails the test if a page behind [RecordErrors] has had an error since the last call: an exception, a
-// script that did not load, a violation of the content security policy, or a call of console.error. Errors that begin
-// with an expected text do not count.
-func (b *Browser) CheckErrors(expected ...string) {
+// script that did not load, a violation of the content security policy, or a call of console.error.
+func (b *Browser) CheckErrors() {
 	b.t.Helper()
 	for line := range strings.Lines(b.takeErrors()) {
-		if !slices.ContainsFunc(expected, func(text string) bool { return strings.HasPrefix(line, text) }) {
-			b.t.Errorf("the page has an error: %s", line)
-		}
+		b.t.Errorf("the page has an error: %s", line)
 	}
 }
 

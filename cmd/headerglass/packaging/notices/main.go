@@ -54,7 +54,7 @@ type component struct {
 
 // linkedComponents returns what the program contains on any released platform, by name and version.
 func linkedComponents() (map[string]component, error) {
-	components := map[string]component{"Embedded scripts": {"static/vendor", map[string]bool{".": true}}}
+	components := map[string]component{}
 	for _, goos := range []string{"linux", "darwin", "windows"} {
 		for _, goarch := range []string{"amd64", "arm64"} {
 			list := exec.Command("go", "list", "-deps", "-f",

@@ -3,8 +3,6 @@ window.walk = { navigates: false, updates: 0, requests: new Set(), errors: [], t
 navigation.addEventListener("navigate", (event) => (walk.navigates ||= !event.destination.sameDocument && event.downloadRequest === null));
 // Before a page is left, the server is asked whether it is there.
 Object.defineProperty(walk, "leaving", { get: () => walk.navigates || "leaving" in document.documentElement.dataset });
-document.addEventListener("htmx:before:request", (event) => walk.requests.add(event.detail.ctx));
-document.addEventListener("htmx:finally:request", (event) => walk.requests.delete(event.detail.ctx));
 addEventListener("list", () => walk.updates++);
 
 // A load would keep only what is typed after it has begun, and would apply what the browser remembers.
@@ -30,8 +28,16 @@ addEventListener("unhandledrejection", ({ reason }) => {
   walk.hold = () => Boolean((held = Promise.withResolvers()));
   walk.release = () => held.resolve() ?? true;
   window.fetch = async (url, options) => {
-    const response = await original(url, options);
-    if (options?.headers?.Accept === "text/html") await held.promise;
-    return response;
+    if (options?.headers?.Accept !== "text/html") return original(url, options);
+
+    walk.requests.add(options);
+    try {
+      const response = await original(url, options);
+      const text = await response.text();
+      await held.promise;
+      return Object.assign(response, { text: async () => text });
+    } finally {
+      setTimeout(() => walk.requests.delete(options)); // by then, the page has shown the answer
+    }
   };
 }
