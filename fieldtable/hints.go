@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/internal/regular"
 )
 
 // Hint points at a value whose octets have another reading that is in real use. It is a hint, not a
@@ -128,7 +128,7 @@ func otherShort(v Value) string {
 		raw := v.Raw()
 		return fmt.Sprintf(
 			"the start of a string of %s for the 0-9-1 grammar, py-amqp up to 5.3.1 and AMQP-CPP",
-			plural.Of(raw[0], "octet"),
+			regular.Count(raw[0], "octet"),
 		)
 	case KindShortStr:
 		if octets := v.Encoded()[1:]; len(octets) >= 2 {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/internal/regular"
 )
 
 // Reading is one field or element, and who reads it otherwise than the table's dialect does.
@@ -233,7 +233,7 @@ func (c *comparison) compareDamage(mine, theirs *Scanner) bool {
 		// It believes the length before it looks at what is there. Beyond 31 bits Java refuses it.
 		if n := binary.BigEndian.Uint32(mine.root[e.Offset:]); n >= 1<<20 && n <= math.MaxInt32 {
 			c.add(at, Other{Client: c.client.Name, Fatal: true, Why: "accepts the message; when it next checks the queue, it allocates " +
-				plural.Of(n, "byte") + " of memory for this value, and fails if it cannot"})
+				regular.Count(n, "byte") + " of memory for this value, and fails if it cannot"})
 			return false
 		}
 	}
@@ -297,7 +297,7 @@ func (d *Dialect) isText(tag byte) bool {
 // lost notes that the client takes w, which begins at offset, to be of another length than it has.
 func (c *comparison) lost(offset uint64, w Value, theirs *Scanner) bool {
 	why := fmt.Sprintf("reads %s as %s of %s and misreads the rest",
-		AppendTag(nil, w.tag), w.kind, plural.Of(len(w.Raw()), "byte"))
+		AppendTag(nil, w.tag), w.kind, regular.Count(len(w.Raw()), "byte"))
 	for theirs.Next() {
 	}
 	if e := theirs.damage(); e != nil {

@@ -72,8 +72,9 @@ func TestImportRules(t *testing.T) {
 		}
 		checked++
 		for _, dep := range p.Deps {
-			if within(path, "fieldtable") && !within(path, "fieldtable/query") && !all[dep].Standard && !within(dep, "fieldtable") {
-				t.Errorf("%s depends on %s: fieldtable needs the standard library only", path, dep)
+			promised := path == module+"/fieldtable" || path == module+"/fieldtable/wire"
+			if promised && !all[dep].Standard && !within(dep, "fieldtable") {
+				t.Errorf("%s depends on %s: fieldtable and wire need the standard library only", path, dep)
 			}
 			if within(path, "views") && within(dep, "web") {
 				t.Errorf("%s depends on %s: views know the format, not how they are served", path, dep)
@@ -123,14 +124,14 @@ func checkRoom(t *testing.T, p pkg) {
 	rooms := map[string][]string{
 		"fieldtable/source": {},
 		"web/access":        {"fieldtable/spelled"},
-		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/capability", "web/internal/actionplan", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
+		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/actionplan", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},
 		"web/sources":       {"fieldtable", "web/budget", "web/sources/internal/contrast", "web/sources/internal/explain", "web/internal/exportcomment", "web/internal/routing", "web/internal/stamps"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake", "web/internal/exportcomment", "web/internal/preview"},
 		"web/capture":       {"fieldtable", "web/lake", "web/internal/exportcomment", "web/internal/headeredit", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/durable", "web/internal/redacted", "web/internal/stamps"},
 		"web/history":       {"fieldtable", "web/internal/durable"},
-		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/capability", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
+		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/live":          {"fieldtable", "web/budget"},
 		"web/demoserver":    {"fieldtable"},
 		"web/relay":         {"fieldtable", "web/capture", "web/history"},

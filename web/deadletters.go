@@ -10,6 +10,8 @@ import (
 // Overview is what the page knows of a broker with a management API. An empty vhost is that of the broker's URL. Its
 // errors are plain sentences.
 type Overview interface {
+	// Management returns why there is no management API now, as a plain clause, or nil if there is one.
+	Management(ctx context.Context) error
 	DeadLetters(ctx context.Context) (source.DeadLetters, error)
 	// Lister refuses a virtual host that this explorer does not cover.
 	Lister(vhost string) (QueueLister, error)
@@ -24,8 +26,9 @@ type Overview interface {
 	ReadOnce(ctx context.Context, chosen []source.DeadLetterQueue) error
 }
 
-// QueueLister has Config.Queues and Config.Queue for one virtual host.
+// QueueLister knows the queues of one virtual host.
 type QueueLister interface {
+	// List returns those whose names contain a text, and Queue the one with a whole name.
 	List(ctx context.Context, name string) (source.Queues, error)
 	Queue(ctx context.Context, name string) (source.Queue, error)
 }
@@ -40,21 +43,11 @@ func (s *Server) serveDeadLetters(w http.ResponseWriter, r *http.Request) error 
 // listerOf returns what lists the queues of a virtual host.
 func (s *Server) listerOf(vhost string) (QueueLister, error) {
 	if vhost == "" || s.cfg.Overview == nil {
-		return configLister{&s.cfg}, nil
+		return s.cfg.Queues, nil
 	}
 	l, err := s.cfg.Overview.Lister(vhost)
 	if err != nil {
 		return nil, &sentenceError{errPick, sentence(err)}
 	}
 	return l, nil
-}
-
-type configLister struct{ cfg *Config }
-
-func (l configLister) List(ctx context.Context, name string) (source.Queues, error) {
-	return l.cfg.Queues(ctx, name)
-}
-
-func (l configLister) Queue(ctx context.Context, name string) (source.Queue, error) {
-	return l.cfg.Queue(ctx, name)
 }

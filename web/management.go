@@ -10,11 +10,11 @@ import (
 
 // whyNoManagement returns nil unless the management API is being sought, and has not been found.
 func (s *Server) whyNoManagement(ctx context.Context) error {
-	if s.cfg.Management == nil {
+	if s.cfg.Overview == nil {
 		return nil
 	}
 	respond.Pause(ctx)
-	return s.cfg.Management(ctx)
+	return s.cfg.Overview.Management(ctx)
 }
 
 // withManagementReason makes an error about a missing management API say why it is missing.

@@ -133,7 +133,7 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	f.cfg.Actions = &action.Desk{Borrow: func(context.Context, string, func() bool) (action.Broker, string, func(), error) {
 		return nil, "", nil, errors.New("no broker")
 	}}
-	if _, err := f.cfg.Actions.Plan("orders", action.Request{Verb: action.Delete}); err != nil {
+	if _, err := f.cfg.Actions.Plan([]action.SourcePart{{Source: "orders"}}, action.Request{Verb: action.Delete}); err != nil {
 		t.Fatal(err)
 	}
 	holds("/api/actions", 200)

@@ -17,6 +17,8 @@ type largeBroker struct {
 	listings int
 }
 
+func (*largeBroker) Management(context.Context) error { return nil }
+
 func (*largeBroker) SourceOf(_, _ string) string { return "" }
 
 func (b *largeBroker) DeadLetters(context.Context) (source.DeadLetters, error) {
@@ -112,8 +114,7 @@ func TestAClickAsksOnlyWhereReadingHasACost(t *testing.T) {
 		"refused":      {source.Preflight{Verdict: source.Refuse}, asks},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := picking(t, &fakePicker{})
-			f.cfg.Preflight = func(context.Context, Look) (source.Preflight, error) { return tc.checked, nil }
+			f := picking(t, &fakePicker{checked: tc.checked})
 			f.pick(nil, "token", f.token, "do", "open-if-free", "queue", "orders.dlq").wantHeader("Location", tc.want)
 		})
 	}

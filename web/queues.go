@@ -38,6 +38,8 @@ type Look struct {
 // Picker opens and ends sources. Its errors are plain sentences.
 type Picker interface {
 	Rules() PickRules
+	// Preflight checks what opening a source would do, without opening it.
+	Preflight(ctx context.Context, l Look) (source.Preflight, error)
 	// Open starts a source and returns its name. It never removes a message from a queue.
 	Open(l Look) (name string, err error)
 	// Opened are the sources that are open.
@@ -172,10 +174,10 @@ func (s *Server) queue(ctx context.Context, l Look) (source.Queue, error) {
 
 // preflight checks a source before it is opened. Its error is a sentence.
 func (s *Server) preflight(ctx context.Context, l Look) (source.Preflight, error) {
-	if s.cfg.Preflight == nil {
+	if s.cfg.Pick == nil {
 		return source.Preflight{}, nil
 	}
-	result, err := s.cfg.Preflight(ctx, l)
+	result, err := s.cfg.Pick.Preflight(ctx, l)
 	if err != nil {
 		return result, &sentenceError{errPick, sentence(err)}
 	}

@@ -20,14 +20,32 @@ import (
 
 // fakePicker notes what it is asked for.
 type fakePicker struct {
-	rules  PickRules
-	asked  []Look
-	opened []string
-	fails  error
+	checked source.Preflight
+	rules   PickRules
+	asked   []Look
+	opened  []string
+	fails   error
 }
 
 func (p *fakePicker) Rules() PickRules { return p.rules }
 func (p *fakePicker) Opened() []string { return p.opened }
+
+func (p *fakePicker) Preflight(context.Context, Look) (source.Preflight, error) {
+	return p.checked, nil
+}
+
+// fakeLister answers with its functions.
+type fakeLister struct {
+	list  func(ctx context.Context, name string) (source.Queues, error)
+	queue func(ctx context.Context, name string) (source.Queue, error)
+}
+
+func (l fakeLister) List(ctx context.Context, name string) (source.Queues, error) {
+	return l.list(ctx, name)
+}
+func (l fakeLister) Queue(ctx context.Context, name string) (source.Queue, error) {
+	return l.queue(ctx, name)
+}
 
 func (p *fakePicker) Open(l Look) (string, error) {
 	p.asked = append(p.asked, l)
@@ -54,7 +72,7 @@ func picking(t *testing.T, p *fakePicker) *fixture {
 		a.Origin = archive.Origin{Source: "orders", Queue: "orders"}
 		c.Sources[0].Name = "orders"
 		c.Growing = p != nil
-		c.Queues = func(_ context.Context, name string) (source.Queues, error) {
+		list := func(_ context.Context, name string) (source.Queues, error) {
 			if name == "broken" {
 				return source.Queues{}, errors.New("the management API at h:1 cannot be reached")
 			}
@@ -67,7 +85,7 @@ func picking(t *testing.T, p *fakePicker) *fixture {
 			found.Matching = len(found.List)
 			return found, nil
 		}
-		c.Queue = func(_ context.Context, name string) (source.Queue, error) {
+		queue := func(_ context.Context, name string) (source.Queue, error) {
 			for _, q := range all {
 				if q.Name == name {
 					return q, nil
@@ -75,6 +93,7 @@ func picking(t *testing.T, p *fakePicker) *fixture {
 			}
 			return source.Queue{}, fmt.Errorf("the management API at h:1 does not know queue %q", name)
 		}
+		c.Queues = fakeLister{list, queue}
 		if p != nil {
 			c.Pick = p
 		}

@@ -46,6 +46,12 @@ func (b *hangingBroker) Opened() []string                  { return nil }
 func (b *hangingBroker) SourceOf(_, _ string) string       { return "" }
 func (b *hangingBroker) ReadAll(ctx context.Context) error { return b.call(ctx, "ReadAll") }
 
+func (b *hangingBroker) Management(ctx context.Context) error { return b.call(ctx, "Management") }
+
+func (b *hangingBroker) Preflight(ctx context.Context, _ Look) (source.Preflight, error) {
+	return source.Preflight{}, b.call(ctx, "Preflight")
+}
+
 func (b *hangingBroker) Rules() PickRules {
 	_ = b.block("Rules")
 	return PickRules{}
@@ -58,11 +64,9 @@ func (b *hangingBroker) DeadLetters(ctx context.Context) (source.DeadLetters, er
 func (b *hangingBroker) configure(c *Config, _ *archiveConfig) {
 	c.Pick = b
 	c.Overview = b
-	c.Management = func(ctx context.Context) error { return b.call(ctx, "Management") }
-	c.Queues = func(context.Context, string) (source.Queues, error) { return source.Queues{}, nil }
-	c.Queue = func(ctx context.Context, _ string) (source.Queue, error) { return source.Queue{}, b.call(ctx, "Queue") }
-	c.Preflight = func(ctx context.Context, _ Look) (source.Preflight, error) {
-		return source.Preflight{}, b.call(ctx, "Preflight")
+	c.Queues = fakeLister{
+		list:  func(context.Context, string) (source.Queues, error) { return source.Queues{}, nil },
+		queue: func(ctx context.Context, _ string) (source.Queue, error) { return source.Queue{}, b.call(ctx, "Queue") },
 	}
 	c.Actions = &action.Desk{Borrow: func(context.Context, string, func() bool) (action.Broker, string, func(), error) {
 		_ = b.block("Borrow")
@@ -183,7 +187,7 @@ func (f *fixture) withCauseAndJob(path string) string {
 		f.t.Fatal(err)
 	}
 
-	job, err := f.cfg.Actions.Plan("orders", action.Request{Verb: action.Delete, Chosen: action.NewChosen(view.Archives()[0])})
+	job, err := f.cfg.Actions.Plan([]action.SourcePart{{Source: "orders"}}, action.Request{Verb: action.Delete, Chosen: action.NewChosen(view.Archives()[0])})
 	if err != nil {
 		f.t.Fatal(err)
 	}

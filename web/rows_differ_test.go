@@ -190,8 +190,7 @@ func TestArrivalsLoseOnlyWhatTheyShare(t *testing.T) {
 		want    []string
 	}{
 		"this release":           {"", []string{"com.example.other.created", "…created"}},
-		"a released prefix":      {"type\t0\tcom.example.", []string{"…other.created", "…order.created"}},
-		"a released any-package": {"type\t0\t*", []string{"com.example.other.created", "com.example.order.created"}},
+		"a prefix in plain text": {"type\t0\tcom.example.", []string{"com.example.other.created", "com.example.order.created"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fixtureWith(t, first)

@@ -100,8 +100,10 @@ func TestFormsOverPlainHTTP(t *testing.T) {
 	f := newFixture(t, func(c *Config, _ *archiveConfig) {
 		c.AllowedHosts = []string{"hg.test:8080", "proxy.test"}
 		c.Actions = new(action.Desk)
-		c.Queues = func(context.Context, string) (source.Queues, error) { return source.Queues{}, nil }
-		c.Queue = func(_ context.Context, name string) (source.Queue, error) { return source.Queue{Name: name}, nil }
+		c.Queues = fakeLister{
+			list:  func(context.Context, string) (source.Queues, error) { return source.Queues{}, nil },
+			queue: func(_ context.Context, name string) (source.Queue, error) { return source.Queue{Name: name}, nil },
+		}
 		c.Pick = picker
 		c.Growing = true
 	})

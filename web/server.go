@@ -8,7 +8,6 @@
 package web
 
 import (
-	"context"
 	"crypto/rand"
 	"log/slog"
 	"math"
@@ -23,7 +22,6 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/action"
@@ -103,23 +101,15 @@ type Config struct {
 	ExportLimit int
 	// NoExports refuses every export.
 	NoExports bool
-	// Queues lists the broker's queues whose names hold a text. Nil: nobody can be asked.
-	Queues func(ctx context.Context, name string) (source.Queues, error)
-	// Queue is one of them by its whole name. It is set with Queues.
-	Queue func(ctx context.Context, name string) (source.Queue, error)
+	// Queues lists the queues of the broker's own virtual host. Nil: nobody can be asked.
+	Queues QueueLister
 	// OfDeadLetters makes the failures of all sources the first page, before any message has arrived.
 	OfDeadLetters bool
 	// Overview lists the dead-letter queues. Nil: there is none. It needs Queues.
 	Overview Overview
-	// Management returns why Queues and Overview have no management API now, as a plain clause, or nil if they have
-	// one. Nil: that never changes.
-	Management func(ctx context.Context) error
 	// Pick opens sources from the page of the queues. Nil: nothing can be opened there. Growing
 	// must be set with it.
 	Pick Picker
-	// Preflight checks what opening a source would do, without opening it. Nil: Pick opens sources
-	// unchecked.
-	Preflight func(ctx context.Context, l Look) (source.Preflight, error)
 	// Actions runs redrives, moves and deletes. Nil: the page only shows the commands for them. With a Guard,
 	// only its operators may take them.
 	Actions *action.Desk

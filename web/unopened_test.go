@@ -17,6 +17,8 @@ type unopenedBroker struct {
 	hangs bool
 }
 
+func (*unopenedBroker) Management(context.Context) error { return nil }
+
 func (*unopenedBroker) SourceOf(_, queue string) string {
 	return map[string]string{"orders": "orders"}[queue]
 }

@@ -120,7 +120,11 @@ func parseInput(raw []byte, form string) (_ []byte, err error) {
 		}
 		return web.ParseNotation(raw)
 	}
-	if text, err := spelled.Text(raw); err == nil && form != "binary" {
+	if form != "binary" {
+		text, err := spelled.Text(raw)
+		if err != nil {
+			return nil, fmt.Errorf("the input is not %s: %w", form, err)
+		}
 		raw = bytes.Trim(bytes.TrimSpace(text), `"'`)
 	}
 	switch form {

@@ -142,19 +142,13 @@ type exploration struct {
 
 // open opens the sources, and tells the page about them.
 func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
-	if !x.holdGiven {
-		sup.ReadWhileShown()
+	if x.listed != nil {
+		picking := supervisor.Picking{Allowed: x.pick || x.everyVHost, EveryVHost: x.everyVHost, WhileShown: !x.holdGiven}
+		if err := sup.ListQueues(page, *x.listed, picking); err != nil {
+			return err
+		}
 	}
 
-	var err error
-	if x.everyVHost {
-		err = sup.PickAnywhere(page, *x.listed)
-	} else if x.listed != nil {
-		err = sup.ListQueues(page, *x.listed, x.pick)
-	}
-	if err != nil {
-		return err
-	}
 	page.OfDeadLetters = x.deadLetters
 	page.Growing = page.Growing || slices.ContainsFunc(x.specs, isSearch)
 	page.Primary = x.primary

@@ -22,7 +22,9 @@ import (
 	"github.com/gopacket/gopacket/pcapgo"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
 )
 
@@ -254,6 +256,19 @@ func TestJSONThatAnotherProgramHasRewritten(t *testing.T) {
 	} {
 		if code, _, errs := runCLI(t, text, "query", "-"); code != exitFailed || !strings.Contains(errs, cause) {
 			t.Errorf("%s: exit code %d: %s", text, code, errs)
+		}
+	}
+}
+
+func TestUTF16WithoutAMarkIsRefusedByName(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{`{"a": 1}`, `[{"a": 1}]`} {
+		littleEndian := asUTF16(text)[2:]
+		for _, saved := range []string{littleEndian, "\x00" + littleEndian[:len(littleEndian)-1]} {
+			_, err := capture.New("saved.json", strings.NewReader(saved), int64(len(saved)))
+			if !errors.Is(err, spelled.ErrEncoding) {
+				t.Errorf("%q: got %v, want %v", saved, err, spelled.ErrEncoding)
+			}
 		}
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/mitchellh/go-wordwrap"
 	"golang.org/x/term"
 )
 
@@ -63,18 +63,11 @@ func fillBlock(block string, width int) string {
 }
 
 // fillLines breaks text at spaces. The first line starts with first, and the others with indent.
-func fillLines(text, first, indent string, width int) (filled string) {
-	line := first
-	for i, word := range strings.Fields(text) {
-		switch {
-		case i == 0:
-			line += word
-		case utf8.RuneCountInString(line+word) < width:
-			line += " " + word
-		default:
-			filled += line + "\n"
-			line = indent + word
-		}
-	}
-	return filled + line + "\n"
+func fillLines(text, first, indent string, width int) string {
+	line := []rune(first + strings.Join(strings.Fields(text), " "))
+	margin := min(len(indent), len(line))
+	room := uint(max(width-margin, 1)) // #nosec G115 -- positive
+
+	filled := wordwrap.WrapString(string(line[margin:]), room)
+	return string(line[:margin]) + strings.ReplaceAll(filled, "\n", "\n"+indent) + "\n"
 }

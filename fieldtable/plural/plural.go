@@ -3,7 +3,8 @@ package plural
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // Integer is what can be counted in.
@@ -16,18 +17,7 @@ func Of[N Integer](n N, one string) string { return fmt.Sprintf("%d %s", n, Noun
 
 // Noun is the noun alone, as it stands behind a count.
 func Noun[N Integer](n N, one string) string {
-	if n == 1 {
-		return one
-	}
-	for _, end := range []string{"s", "x", "ch", "sh"} {
-		if strings.HasSuffix(one, end) {
-			return one + "es"
-		}
-	}
-	if stem, ok := strings.CutSuffix(one, "y"); ok && stem != "" && !strings.ContainsAny(stem[len(stem)-1:], "aeiou") {
-		return stem + "ies"
-	}
-	return one + "s"
+	return english.PluralWord(int(min(n, 2)), one, "")
 }
 
 // Verb is one or many, as the count before it asks for: "1 packet was", "2 packets were".

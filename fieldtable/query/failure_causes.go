@@ -33,14 +33,10 @@ func (c Cause) Filter() string {
 	is := func(field, text string) string {
 		return KindValue{Text: text, Set: text != ""}.Filter("$failure." + field)
 	}
-	switch {
-	case c.Condition != "":
+	if c.Condition != "" {
 		return c.Condition
-	case c.ID != "":
-		return is("cause", c.ID) + " AND " + is("queue", c.Queue)
 	}
-	// An explorer of an earlier release has grouped by these.
-	return strings.Join([]string{is("reason", c.Reason), is("queue", c.Queue), is("type", c.Type), is("template", c.Template)}, " AND ")
+	return is("cause", c.ID) + " AND " + is("queue", c.Queue)
 }
 
 // SharedText returns the Text of two groups of this cause together.

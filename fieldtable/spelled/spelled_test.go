@@ -2,6 +2,7 @@ package spelled
 
 import (
 	"encoding/binary"
+	"errors"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -22,6 +23,12 @@ func TestText_AResavedFileEqualsTheCleanOne(t *testing.T) {
 		file := []byte(saved)
 		if order := []binary.ByteOrder{nil, binary.LittleEndian, binary.BigEndian}[random.IntN(3)]; order != nil {
 			file, _ = binary.Append(nil, order, utf16.Encode([]rune(saved)))
+			if !strings.HasPrefix(saved, "\ufeff") {
+				if _, err := Text(file); !errors.Is(err, ErrEncoding) {
+					t.Fatalf("%q has no mark: got %v, want %v", file, err, ErrEncoding)
+				}
+				continue
+			}
 		}
 		if got, err := Text(file); err != nil || string(got) != clean {
 			t.Fatalf("%q: %q, %v", file, got, err)

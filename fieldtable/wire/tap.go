@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/internal/regular"
 )
 
 // Delivery is one basic.deliver with its content header. Its slices are views that are valid only
@@ -448,13 +448,13 @@ func (t *Tap) header(b []byte, c *content, size uint32) bool {
 	switch {
 	case c.state == wantBody:
 		t.fail(c.d.Channel, "content header where %s of a body %s to come",
-			plural.Of(c.left, "byte"), plural.Verb(c.left, "was", "were"))
+			regular.Count(c.left, "byte"), regular.Was(c.left))
 		return true
 	case size < ContentHeaderFixed:
-		t.fail(c.d.Channel, "content header of %s is too short to name its body size", plural.Of(size, "byte"))
+		t.fail(c.d.Channel, "content header of %s is too short to name its body size", regular.Count(size, "byte"))
 		return true
 	case uint64(size) > uint64(t.maxHeader):
-		t.fail(c.d.Channel, "content header of %s is larger than the limit of %d", plural.Of(size, "byte"), t.maxHeader)
+		t.fail(c.d.Channel, "content header of %s is larger than the limit of %d", regular.Count(size, "byte"), t.maxHeader)
 		return true
 	}
 	whole := int(size) + FrameOverhead
@@ -493,7 +493,7 @@ func (t *Tap) body(c *content, size uint32) {
 		return
 	case uint64(size) > c.left:
 		t.fail(c.d.Channel, "body frame of %s where %d %s to come",
-			plural.Of(size, "byte"), c.left, plural.Verb(c.left, "was", "were"))
+			regular.Count(size, "byte"), c.left, regular.Was(c.left))
 		return
 	}
 	t.take(FrameHead)

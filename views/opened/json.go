@@ -6,7 +6,10 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
 	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/a-h/templ"
 
@@ -197,15 +200,11 @@ func stringLength(text string) int {
 		return 0
 	}
 
-	for i := 1; i < len(text); i++ {
-		switch text[i] {
-		case '\\':
-			i++
-		case '"':
-			return i + 1
-		}
+	quoted, err := jsontext.NewDecoder(strings.NewReader(text), jsontext.AllowInvalidUTF8(true)).ReadValue()
+	if err != nil {
+		return len(text)
 	}
-	return len(text)
+	return len(quoted)
 }
 
 // literalLength returns the length of the number or word with which a text begins.

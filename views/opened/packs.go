@@ -18,26 +18,17 @@ const (
 	PackNServiceBus
 	PackSpring
 	PackTracing
-	PackOther
-	// PackCloudEvents follows PackOther, whose released value must not change.
 	PackCloudEvents
+	PackOther
 	packs
 )
 
 func (p Pack) String() string {
-	names := [...]string{"RabbitMQ", "Celery", "MassTransit", "NServiceBus", "Spring", "Tracing", "Other", "CloudEvents"}
+	names := [...]string{"RabbitMQ", "Celery", "MassTransit", "NServiceBus", "Spring", "Tracing", "CloudEvents", "Other"}
 	if p >= packs {
 		p = PackOther
 	}
 	return names[p]
-}
-
-// rank is the order in which packs are shown.
-func (p Pack) rank() int {
-	if p == PackOther {
-		return int(packs)
-	}
-	return int(p)
 }
 
 // packOf says who sets a header of this name, as far as names tell. celery says that the table is
@@ -99,7 +90,7 @@ func byPack(s fieldtable.Scanner, fields []fieldtable.Field) (of []Pack, counts 
 	celery := isCelery(s)
 	slices.SortStableFunc(
 		fields,
-		func(a, b fieldtable.Field) int { return packOf(a.Name, celery).rank() - packOf(b.Name, celery).rank() },
+		func(a, b fieldtable.Field) int { return int(packOf(a.Name, celery)) - int(packOf(b.Name, celery)) },
 	)
 	of = make([]Pack, len(fields))
 	for i, f := range fields {

@@ -16,7 +16,7 @@ func TestIsPrintedObject(t *testing.T) {
 
 func TestCloudEventsHeadersHaveAGroup(t *testing.T) {
 	for _, name := range []string{"cloudEvents:id", "cloudEvents_id"} {
-		if p := packOf([]byte(name), false); p.String() != "CloudEvents" || p.rank() >= PackOther.rank() {
+		if p := packOf([]byte(name), false); p.String() != "CloudEvents" || p >= PackOther {
 			t.Errorf("%s is in %s", name, p)
 		}
 	}

@@ -28,7 +28,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
-	"github.com/headerglass/headerglass/web/internal/capability"
+	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
 // Verb is what an action does.
@@ -106,6 +106,8 @@ type Request struct {
 	Progress func(done int)
 	// Ended, if set, is called by a Desk when the job is over.
 	Ended func(Job)
+	// Disk has the journal. Nil: that of the operating system.
+	Disk durable.FS
 
 	// Set by a Desk:
 	listRules listRules
@@ -114,8 +116,8 @@ type Request struct {
 }
 
 func (r *Request) openJournal() journal.Journal {
-	if simulated, ok := r.Broker.(capability.SimulatedDisk); ok {
-		return journal.At(simulated.JournalDisk(), r.Journal)
+	if r.Disk != nil {
+		return journal.At(r.Disk, r.Journal)
 	}
 	return onDisk(r.Journal)
 }

@@ -23,7 +23,7 @@ func TestRun_PublishesAgainWhatAnInterruptedRunHasPublished(t *testing.T) {
 	if got := strings.Join(b.sent, " "); err != nil || got != "a a twin twin b c" || len(b.queue) != 0 {
 		t.Errorf("sent %s, left %q, %v", got, b.queue, err)
 	}
-	if said := strings.Join(report.Lines, "\n"); !strings.HasSuffix(said, "may have published these too: #1") {
+	if said := strings.Join(report.Lines, "\n"); !strings.Contains(said, "may have published these too: #1\n") {
 		t.Error(said)
 	}
 	b.sent = nil

@@ -79,7 +79,7 @@ func (b *batch) refuseBlocked(p *queuePlan) {
 	}
 }
 
-// wanted is capability.LimitedReader.
+// wanted is Writer.Wanted.
 func (b *batch) wanted() (more, passed int) {
 	passed = b.read - b.counted
 	switch budget := &b.q.budget; {

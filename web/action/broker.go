@@ -3,11 +3,14 @@ package action
 import (
 	"context"
 	"errors"
+	"io"
 	"iter"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/ackproof"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // Broker is one virtual host of a broker. Package broker implements it.
@@ -17,34 +20,46 @@ type Broker interface {
 	// User returns the name of the login. impersonates reports whether that user is known to be allowed to
 	// publish another's user_id.
 	User(ctx context.Context) (name string, impersonates bool)
+	// Cluster returns the name of the broker's cluster, or "" if the broker tells none.
+	Cluster(ctx context.Context) (string, error)
+	// Accepts reports whether the user has accepted a risk.
+	Accepts(source.Risk) bool
+	// ShareConnections makes it use one set of connections for all queues of an action.
+	ShareConnections(pool map[any]io.Closer)
+	Close()
+
+	// PrepareToHold and PrepareToSend begin ahead of time what Hold and Send would wait for.
+	PrepareToHold(ctx context.Context, queue string)
+	PrepareToSend(ctx context.Context)
 	// Hold reads a queue into w as a snapshot does, with its preflight check and its limits. It then calls
 	// use while the messages stay unacked, and requeues in their order those that use has not acknowledged.
 	// The context of use also ends, with a cause, if the messages cannot be held any longer.
-	// If w has a method Reading(source.Status), Hold should call it before the first delivery.
 	Hold(ctx context.Context, queue string, w Writer, use func(context.Context, Held) error) error
-	// Exists reports whether a queue may exist: it is false only if the broker says that it does not.
-	Exists(ctx context.Context, queue string) (bool, error)
-	Target(ctx context.Context, queue string) (Target, error)
 	// Send publishes messages as mandatory, and tells the outcome of each that it took. Calls of tell do not
 	// overlap. The error is why the connection ended early.
 	Send(ctx context.Context, route Route, messages iter.Seq[Message], tell func(Outcome)) error
-	Close()
-}
 
-// Inspector is the optional part of a Broker with which an action looks at queues and checks its own work.
-// Without it, queues are not counted afterwards, a redrive follows no bindings, and a restore can compare only
-// addresses.
-type Inspector interface {
+	Target(ctx context.Context, queue string) (Target, error)
 	// Depth asks the queue itself, never statistics. It is cheap enough to be called between messages.
 	Depth(ctx context.Context, queue string) (Depth, error)
+	// DepthDuring is Depth in the same round trip as other work.
+	DepthDuring(ctx context.Context, queue string, work func()) (Depth, error)
 	// Content also counts the unacked messages, and never takes them from statistics either.
 	Content(ctx context.Context, queue string) Content
-	// Cluster returns the name of the broker's cluster, or "" if the broker tells none.
-	Cluster(ctx context.Context) (string, error)
 	// DeadLettering returns what can be learned of a queue's settings.
 	DeadLettering(ctx context.Context, queue string) (DeadLettering, error)
+	// DelaysRetries tells without statistics whether a queue delays the retries of its messages.
+	DelaysRetries(ctx context.Context, queue string) routing.Answer
+	// AckStatistics are about the acknowledgements of a queue's consumers.
+	AckStatistics(ctx context.Context, queue string) (_ ackproof.Statistics, available bool)
+
+	// Routing returns the exchanges and bindings. FreshRouting lists them anew at each call.
+	Routing(ctx context.Context) *routing.Model
+	FreshRouting(ctx context.Context) *routing.Model
 	// Bound returns the queues that a named exchange routes a key to, or nil if that is unknown.
 	Bound(ctx context.Context, exchange, key string) []string
+	// MayPublish reports whether the user is known to be allowed to publish to an application's exchange.
+	MayPublish(ctx context.Context, exchange, key string) bool
 	// MissingPermission names a permission that the user is known to lack for a route, or returns "". It
 	// changes nothing.
 	MissingPermission(ctx context.Context, route Route) (string, error)
@@ -74,12 +89,26 @@ type Depth struct {
 	Ready, Consumers int64
 }
 
-// Writer takes deliveries as an *archive.Writer does.
+// Writer takes deliveries as an *archive.Writer does, and tells Hold what the action needs of them.
 type Writer interface {
 	Begin(d *wire.Delivery, received time.Time)
 	Body(chunk []byte)
 	Commit() (seq uint64)
 	Abort()
+
+	// Reading is told about the broker and the queue before the first delivery.
+	Reading(source.Status)
+	// ReadingEnded journals the messages that a requeue would drop at their delivery limit. It is called before
+	// anything is requeued, also after an error.
+	ReadingEnded() error
+	// Wanted returns how many more messages it needs at least, or math.MaxInt for all, and how many it has passed over.
+	Wanted() (more, passed int)
+	// Staying returns how many held messages will not be acknowledged.
+	Staying() int
+	// BesideAnother reports whether the action holds another queue, which needs channels too.
+	BesideAnother() bool
+	// OnlyPlans reports whether the action expects to acknowledge nothing of this reading.
+	OnlyPlans() bool
 }
 
 // Held is the unacked messages of a queue.
@@ -90,6 +119,15 @@ type Held interface {
 	Ack(tags []uint64) error
 	// Sync returns once no acknowledgement so far can be undone by a lost connection.
 	Sync() error
+	// Warnings are for the plan, about holding and requeueing.
+	Warnings() []string
+	// ReadArrivals reads the messages that have arrived since the queue was read.
+	ReadArrivals(ctx context.Context, w Writer) (all bool, err error)
+	// KeepFrom promises that after the next Ack, no delivery before this one will be acknowledged. The others may then
+	// be requeued while later ones are still being acknowledged.
+	KeepFrom(tag uint64)
+	// Requeued returns how many messages are back in the queue already.
+	Requeued() int
 }
 
 // Target is what is known of a queue that messages are to be sent to.
@@ -128,10 +166,10 @@ type Route struct {
 	// OwnExchange sends them through a fanout exchange that stays as long as Queue. Otherwise they go to Exchange.
 	OwnExchange bool
 	// Exchange is empty for the default exchange, where the routing key or the BCC header of each message must name
-	// Queue. It is set only for a Broker of package broker.
+	// Queue.
 	Exchange string
 	// ExchangeOf, if set, replaces OwnExchange and Exchange for the message with an index. OwnExchange then says that
-	// some message uses that exchange. It is set only for a Broker of package broker.
+	// some message uses that exchange.
 	ExchangeOf func(index int) (exchange string, own bool)
 	// Rate limits the messages a second. 0: no limit.
 	Rate float64

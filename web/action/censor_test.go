@@ -39,7 +39,7 @@ func TestDeskHidesWhatTheExplorerRedacts(t *testing.T) {
 			defer desk.Close()
 			var said []string
 			run := func(r Request) Job {
-				id, err := desk.Plan("dlq", r)
+				id, err := desk.Plan([]SourcePart{{Source: "dlq", Chosen: r.Chosen, ID: r.ID}}, r)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -101,7 +101,7 @@ func (c *courier) settle(items []*item) error {
 			tags[i] = it.tag
 		}
 		if c.lastSending {
-			c.holding.keepFrom(c.schedule.firstPending())
+			c.holding.held.KeepFrom(c.schedule.firstPending())
 		}
 		err = c.holding.ack(tags)
 	}

@@ -49,14 +49,9 @@ var (
 	errNotConfirmed = errors.New("the plan was not confirmed in time")
 )
 
-// Plan starts to plan a request on a source, and returns the job's id. The user's own plan that still waits on
-// that source is replaced. The Desk fills in the broker, the journal and the callbacks.
-func (d *Desk) Plan(source string, r Request) (id string, err error) {
-	return d.PlanAll([]SourcePart{{source, r.Chosen, r.ID}}, r)
-}
-
-// PlanAll is Plan for one source or more.
-func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
+// Plan starts to plan a request on one source or more, and returns the job's id. The user's own plan that still waits
+// on such a source is replaced. The Desk fills in the broker, the journal and the callbacks.
+func (d *Desk) Plan(parts []SourcePart, r Request) (id string, err error) {
 	r.Chosen = parts[0].Chosen
 	r.ID = parts[0].ID
 	r.TrialWait = cmp.Or(r.TrialWait, d.TrialWait)

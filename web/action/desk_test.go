@@ -21,7 +21,7 @@ func TestDesk_TwoOperators(t *testing.T) {
 			return job
 		}
 		plan := func(source, user string) (string, error) {
-			id, err := desk.Plan(source, Request{Verb: Move, To: "target", User: user, Anonymous: anonymous})
+			id, err := desk.Plan([]SourcePart{{Source: source}}, Request{Verb: Move, To: "target", User: user, Anonymous: anonymous})
 			return await(id).ID, err
 		}
 

@@ -43,7 +43,7 @@ func delivered(t *testing.T, exchange, key string, header, body []byte) archive.
 	return m
 }
 
-func storeDeadLetter(w Writer, tag uint64, origin string) uint64 {
+func storeDeadLetter(w deliveryWriter, tag uint64, origin string) uint64 {
 	headers := encode.Table(func(e *encode.Encoder) {
 		e.Array("x-death", func(e *encode.Encoder) {
 			e.Nested("", func(e *encode.Encoder) {
@@ -78,4 +78,11 @@ type fields = func(e *encode.Encoder)
 func delivery(body string) wire.Delivery {
 	size := uint64(len(body))
 	return wire.Delivery{RoutingKey: []byte("key"), Header: wire.AppendContentHeaderPayload(nil, size), BodySize: size}
+}
+
+// deliveryWriter is what a Writer and an *archive.Writer have in common.
+type deliveryWriter interface {
+	Begin(d *wire.Delivery, received time.Time)
+	Body(chunk []byte)
+	Commit() (seq uint64)
 }

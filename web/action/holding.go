@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // holding is one reading of a queue, whose messages stay unacked until release. Broker.Hold is a callback, and runs
@@ -66,31 +65,16 @@ func (q *queueRun) hold(ctx context.Context, r reader) error {
 }
 
 // warnings returns what the plan says about holding and requeueing.
-func (h *holding) warnings() (lines []string) {
-	if held, ok := h.held.(capability.Warner); ok {
-		lines = held.Warnings()
-	}
-	return append(lines, h.lastDeliveries.warnings()...)
+func (h *holding) warnings() []string {
+	return append(h.held.Warnings(), h.lastDeliveries.warnings()...)
 }
 
 func (h *holding) countsDeliveries() bool {
 	return h.read.Stored > 0 && found(h.read, source.RiskRedeliveryCount)
 }
 
-// keepFrom lets the next ack requeue the other messages before this tag.
-func (h *holding) keepFrom(tag uint64) {
-	if held, ok := h.held.(capability.BlockRequeuer); ok {
-		held.KeepFrom(tag)
-	}
-}
-
 // requeuedEarly returns how many messages were requeued before the release.
-func (h *holding) requeuedEarly() int64 {
-	if held, ok := h.held.(capability.BlockRequeuer); ok {
-		return int64(held.Requeued())
-	}
-	return 0
-}
+func (h *holding) requeuedEarly() int64 { return int64(h.held.Requeued()) }
 
 // ack returns when the queue has applied the acknowledgements.
 func (h *holding) ack(tags []uint64) error {

@@ -2,8 +2,6 @@ package action
 
 import (
 	"slices"
-
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 func (r *chosenRoute) sharesExchange(other *chosenRoute) bool {
@@ -15,20 +13,15 @@ func (it *item) usesOwnExchange() bool { return it.route.kind == byExchange }
 // nextLeg returns the messages of the next Send, and their route.
 //
 // RabbitMQ routes a channel's messages one after the other, so a queue gets them in order through any mix of exchanges.
-// Another implementation of Broker knows one exchange for each Send, and gets the messages up to the first change.
 func (t *transfer) nextLeg() (leg []*item, route Route) {
 	first := t.items[0].route
 	route = Route{Queue: t.queue, OwnExchange: first.kind == byExchange, Exchange: first.exchange, InFlight: maxInFlight}
 
-	change := slices.IndexFunc(t.items, func(it *item) bool { return !it.route.sharesExchange(first) })
-	if change < 0 {
-		return slices.Clone(t.items), route
-	}
-	if _, mixes := t.c.broker.(capability.ExchangePublisher); !mixes {
-		return slices.Clone(t.items[:change]), route
+	leg = slices.Clone(t.items)
+	if !slices.ContainsFunc(leg, func(it *item) bool { return !it.route.sharesExchange(first) }) {
+		return leg, route
 	}
 
-	leg = slices.Clone(t.items)
 	route.Exchange = ""
 	route.OwnExchange = slices.ContainsFunc(leg, (*item).usesOwnExchange)
 	route.ExchangeOf = func(index int) (string, bool) { return leg[index].route.exchange, leg[index].usesOwnExchange() }

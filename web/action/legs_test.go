@@ -24,18 +24,15 @@ func (*mixingBroker) FreshRouting(context.Context) *routing.Model {
 	})
 }
 
-func TestOnlyOurBrokerGetsSeveralExchangesInOneSend(t *testing.T) {
+func TestOneSendTakesSeveralExchanges(t *testing.T) {
 	to := &target{queue: "work"}
 	for _, r := range []*chosenRoute{{kind: byName}, {kind: byKeyWithName}, {kind: byExchange}, {kind: byName}} {
 		to.items = append(to.items, &item{route: r})
 	}
 
-	for broker, want := range map[Broker]int{&fakeBroker{}: 2, &mixingBroker{}: 4} {
-		tr := &transfer{target: to, c: &courier{preparer: &preparer{lookup: &lookup{broker: broker}}}}
-		leg, route := tr.nextLeg()
-		if mixed := want == len(to.items); len(leg) != want || (route.ExchangeOf != nil) != mixed || route.OwnExchange != mixed {
-			t.Errorf("%T: got %d messages and route %+v, want %d", broker, len(leg), route, want)
-		}
+	leg, route := (&transfer{target: to}).nextLeg()
+	if len(leg) != len(to.items) || route.ExchangeOf == nil || !route.OwnExchange {
+		t.Errorf("got %d messages and route %+v, want %d", len(leg), route, len(to.items))
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
@@ -15,8 +14,8 @@ const maxLookups = 1000
 
 // lookup asks the broker, and caches the answers for one plan. What could not be asked stays unknown.
 type lookup struct {
-	broker    Broker    // nil while it is closed
-	inspector Inspector // nil if the broker is none
+	// broker is nil while it is closed. A plan and a trial can outlast that, and then learn nothing more.
+	broker Broker
 
 	depths   map[string]Depth
 	settings map[string]DeadLettering
@@ -29,25 +28,13 @@ type lookup struct {
 
 // accepts reports whether the user has accepted a risk, with a flag or on the page.
 func (l *lookup) accepts(risk source.Risk) bool {
-	b, ok := l.broker.(capability.RiskAccepter)
-	return (ok && b.Accepts(risk)) || slices.Contains(l.ticked, risk)
-}
-
-func (l *lookup) use(b Broker) {
-	l.broker = b
-	l.inspector, _ = b.(Inspector)
+	return (l.broker != nil && l.broker.Accepts(risk)) || slices.Contains(l.ticked, risk)
 }
 
 func (l *lookup) closeBroker() {
 	if l.broker != nil {
 		l.broker.Close()
-		l.use(nil)
-	}
-}
-
-func (c *common) shareConnections(b Broker) {
-	if sharing, ok := b.(capability.ConnectionSharer); ok {
-		sharing.ShareConnections(c.connections)
+		l.broker = nil
 	}
 }
 
@@ -71,51 +58,15 @@ func cached[T any](cache *map[string]T, name string, ask func() T) T {
 
 // depth returns a count that is not Counted if the queue cannot be asked.
 func (l *lookup) depth(ctx context.Context, queue string) (d Depth) {
-	if l.inspector != nil {
-		d, _ = l.inspector.Depth(ctx, queue)
+	if l.broker != nil {
+		d, _ = l.broker.Depth(ctx, queue)
 	}
 	return d
 }
 
-func (l *lookup) content(ctx context.Context, queue string) Content {
-	if l.inspector == nil {
-		return Content{}
-	}
-	return l.inspector.Content(ctx, queue)
-}
-
-// depthDuring does work, and counts the queue in the same round trip where the broker can.
-func (l *lookup) depthDuring(ctx context.Context, queue string, work func()) Depth {
-	if b, ok := l.broker.(capability.DepthCounter[Depth]); ok {
-		d, _ := b.DepthDuring(ctx, queue, work)
-		return d
-	}
-
-	work()
-	return Depth{}
-}
-
-func (l *lookup) prepareToHold(ctx context.Context, queue string) {
-	if b, ok := l.broker.(capability.HoldPreparer); ok {
-		b.PrepareToHold(ctx, queue)
-	}
-}
-
-func (l *lookup) prepareToSend(ctx context.Context) {
-	if b, ok := l.broker.(capability.SendPreparer); ok {
-		b.PrepareToSend(ctx)
-	}
-}
-
 // depthOnce is depth as it was when the plan first asked.
 func (l *lookup) depthOnce(ctx context.Context, queue string) Depth {
-	return cached(&l.depths, queue, func() Depth {
-		if l.inspector != nil {
-			return l.depth(ctx, queue)
-		}
-		exists, err := l.broker.Exists(ctx, queue)
-		return Depth{Gone: !exists && err == nil}
-	})
+	return cached(&l.depths, queue, func() Depth { return l.depth(ctx, queue) })
 }
 
 func (l *lookup) exists(ctx context.Context, queue string) answer {
@@ -136,8 +87,8 @@ func (l *lookup) exists(ctx context.Context, queue string) answer {
 
 func (l *lookup) deadLettering(ctx context.Context, queue string) DeadLettering {
 	return cached(&l.settings, queue, func() (d DeadLettering) {
-		if l.inspector != nil && l.exists(ctx, queue) != no {
-			d, _ = l.inspector.DeadLettering(ctx, queue)
+		if l.broker != nil && l.exists(ctx, queue) != no {
+			d, _ = l.broker.DeadLettering(ctx, queue)
 		}
 		return d
 	})
@@ -145,10 +96,10 @@ func (l *lookup) deadLettering(ctx context.Context, queue string) DeadLettering 
 
 // model returns one that knows nothing if the broker has no management API.
 func (l *lookup) model(ctx context.Context) *routing.Model {
-	if b, ok := l.broker.(capability.RoutingProvider); ok {
-		return b.Routing(ctx)
+	if l.broker == nil {
+		return routing.New(routing.Facts{})
 	}
-	return routing.New(routing.Facts{})
+	return l.broker.Routing(ctx)
 }
 
 // bound returns the queues that a message is routed to, or nil if there is none or that is unknown.
@@ -159,10 +110,10 @@ func (l *lookup) bound(ctx context.Context, m routing.Message) []string {
 	if queues, complete := l.model(ctx).Route(m).Certain(); complete {
 		return queues
 	}
-	if m.Exchange == "" || l.inspector == nil {
+	if m.Exchange == "" || l.broker == nil {
 		return nil
 	}
-	return l.inspector.Bound(ctx, m.Exchange, m.Key)
+	return l.broker.Bound(ctx, m.Exchange, m.Key)
 }
 
 // deadLettersTo is bound for a message that a queue rejects.
@@ -192,11 +143,4 @@ func (t *trail) published(exchange, key string) routing.Message {
 		headers = headeredit.Without(headers, "CC")
 	}
 	return routing.Message{Exchange: exchange, Key: key, Headers: headers}
-}
-
-func (l *lookup) cluster(ctx context.Context) (string, error) {
-	if l.inspector == nil {
-		return "", nil
-	}
-	return l.inspector.Cluster(ctx)
 }

@@ -18,8 +18,7 @@ const needsTarget = ", so a target must be given"
 // FailedIn returns the queue in which a stored message has failed, which is where a redrive would send it. If its
 // route leads to several queues, it returns them all, and if nothing is known, none. It changes nothing at the broker.
 func FailedIn(ctx context.Context, b Broker, m archive.Message) []string {
-	p := preparer{Request: &Request{Queue: m.Origin().Queue}, lookup: new(lookup)}
-	p.use(b)
+	p := preparer{Request: &Request{Queue: m.Origin().Queue}, lookup: &lookup{broker: b}}
 
 	m = m.Unwrapped()
 	if queue, _ := p.origin(ctx, m, p.checkedTrail(ctx, m)); queue != "" {

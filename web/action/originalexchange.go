@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -69,9 +68,8 @@ func (l *lookup) mayPublish(ctx context.Context, a address) bool {
 		a.key = ""
 	}
 
-	b, ok := l.broker.(capability.ExchangePublisher)
-	return ok && cached(&l.bindings.writable, fmt.Sprintf("%q %q", a.exchange, a.key), func() bool {
-		return b.MayPublish(ctx, a.exchange, a.key)
+	return l.broker != nil && cached(&l.bindings.writable, fmt.Sprintf("%q %q", a.exchange, a.key), func() bool {
+		return l.broker.MayPublish(ctx, a.exchange, a.key)
 	})
 }
 
@@ -98,13 +96,12 @@ func (l *lookup) stillLeadsTo(ctx context.Context, r *chosenRoute, target string
 }
 
 func (l *lookup) listBindings(ctx context.Context) {
-	b, ok := l.broker.(capability.ExchangePublisher)
-	if !ok {
+	if l.broker == nil {
 		return
 	}
 
 	start := time.Now()
-	l.bindings.model = b.FreshRouting(ctx)
+	l.bindings.model = l.broker.FreshRouting(ctx)
 	l.bindings.expires = time.Now().Add(max(bindingsMaxAge, listingPause*time.Since(start)))
 	l.bindings.sent.check(l.bindings.model)
 }

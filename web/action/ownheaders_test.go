@@ -16,8 +16,8 @@ import (
 
 // listedQueues is a broker that has these queues, and tells nothing else.
 type listedQueues struct {
-	Broker
-	Inspector
+	*fakeBroker // nil: nothing is held or sent
+	unmanaged
 	names []string
 }
 
@@ -26,14 +26,8 @@ func (b listedQueues) Depth(_ context.Context, queue string) (Depth, error) {
 	return Depth{Counted: exists, Gone: !exists}, nil
 }
 
-func (listedQueues) DeadLettering(context.Context, string) (DeadLettering, error) {
-	return DeadLettering{}, nil
-}
-
 func preparerOf(r Request, b Broker) *preparer {
-	p := &preparer{Request: &r, lookup: new(lookup)}
-	p.use(b)
-	return p
+	return &preparer{Request: &r, lookup: &lookup{broker: b}}
 }
 
 // prepared returns the message as its target gets it, and what the plan says.

@@ -100,7 +100,7 @@ func TestPlanRows_ShowNoMoreThanTheList(t *testing.T) {
 			defer desk.Close()
 
 			run := func(r Request) Job {
-				id, err := desk.Plan("dlq", r)
+				id, err := desk.Plan([]SourcePart{{Source: "dlq", Chosen: r.Chosen, ID: r.ID}}, r)
 				if err != nil {
 					t.Fatal(err)
 				}

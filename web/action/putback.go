@@ -46,8 +46,7 @@ func (m *putBackMessage) refusal() string {
 // the message with an index. The caller closes b.
 func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message, name func(index int) string) (*PutBack, error) {
 	t := &target{queue: queue, routes: map[address]*chosenRoute{}}
-	c := &courier{preparer: &preparer{Request: &Request{Verb: Restore, Queue: queue}, lookup: &lookup{}}}
-	c.use(b)
+	c := &courier{preparer: &preparer{Request: &Request{Verb: Restore, Queue: queue}, lookup: &lookup{broker: b}}}
 	p := &PutBack{courier: c, target: t, gauge: newGauge(c, t), messages: make([]putBackMessage, len(messages))}
 	p.gauge.fromFile = true
 	plan := newPlan(Restore, &Record{Queue: queue})
@@ -113,7 +112,7 @@ func (p *PutBack) describeContent(ctx context.Context) (line string, mayHoldMess
 		return fmt.Sprintf("Queue %q is a stream, whose count lags. It was last counted at %s.", queue, plural.Of(depth.Ready, "message")), true
 	}
 
-	content := p.courier.content(ctx, queue)
+	content := p.courier.broker.Content(ctx, queue)
 	if !content.Counted {
 		content.Ready = depth.Ready
 	}

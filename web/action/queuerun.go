@@ -53,8 +53,8 @@ func (q *queueRun) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	q.shareConnections(b)
-	q.use(b)
+	b.ShareConnections(q.connections)
+	q.broker = b
 	q.Queue = queue
 	return q.check()
 }
@@ -81,9 +81,9 @@ func (q *queueRun) makePlan(ctx context.Context) error {
 
 func (q *queueRun) planFromQueue(ctx context.Context) error {
 	q.record = newRecord(q.Request, q.broker)
-	q.prepareToHold(ctx, q.Queue)
+	q.broker.PrepareToHold(ctx, q.Queue)
 	// An error here is that of the connection, which Hold puts into better words.
-	q.record.Cluster, _ = q.cluster(ctx)
+	q.record.Cluster, _ = q.broker.Cluster(ctx)
 	q.budget.inherit(q.journal, &q.record)
 
 	var err error

@@ -45,21 +45,17 @@ func found(read source.Status, risk source.Risk) bool {
 }
 
 func (c *recount) run(ctx context.Context) error {
-	inspector := c.inspector
-	if inspector == nil {
-		return nil
-	}
 	requeued := int64(c.read.Stored) - int64(c.acked) // #nosec G115 -- a count
 	want := requeued + int64(c.read.Ready)            // #nosec G115 -- a count
 	least := want
 	if c.whileHeld.Counted {
 		least = max(want, requeued-c.requeuedEarly()+int64(c.heldLater)+c.whileHeld.Ready)
 	}
-	now, err := inspector.Depth(ctx, c.queue)
+	now, err := c.broker.Depth(ctx, c.queue)
 	// Other consumers take what comes back, so there would be nothing to wait for.
 	for start := time.Now(); now.Counted && now.Ready < least && c.read.Consumers == 0 && time.Since(start) < requeueTimeout; {
 		time.Sleep(20 * time.Millisecond)
-		now, err = inspector.Depth(ctx, c.queue)
+		now, err = c.broker.Depth(ctx, c.queue)
 	}
 	say := func(format string, args ...any) {
 		c.lines = append(c.lines, fmt.Sprintf(format, args...))

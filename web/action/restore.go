@@ -45,7 +45,7 @@ func (q *queueRun) checkSameBroker(ctx context.Context, p *queuePlan) (err error
 	if here.VHost != was.VHost {
 		return UsageError(fmt.Sprintf("action %s was in vhost %q, and this URL names %q", was.ID, was.VHost, here.VHost))
 	}
-	if here.Cluster, err = q.cluster(ctx); err != nil {
+	if here.Cluster, err = q.broker.Cluster(ctx); err != nil {
 		return err
 	}
 	// Each node of a cluster without a cluster_name tells its own name instead, such as rabbit@host.

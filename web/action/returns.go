@@ -8,7 +8,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // mostLookedAt bounds the messages that a redrive reads at its end, so that it does not keep the queue for long.
@@ -59,18 +58,13 @@ func (q *queueRun) returnsIn(h *holding) *returnCount {
 
 // readArrivals holds the messages that are ready now too, and shows them to r. all is false if more are left.
 func (q *queueRun) readArrivals(ctx context.Context, h *holding, r reader) (all bool, err error) {
-	held, ok := h.held.(capability.ArrivalReader[Writer])
-	if !ok {
-		return false, nil
-	}
-
 	reading, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	count := q.returnsIn(h)
 	before := count.read
 	in := newIntake(reading, fail, q, r)
 
-	all, err = held.ReadArrivals(reading, in)
+	all, err = h.held.ReadArrivals(reading, in)
 	h.heldLater += int(count.read - before)
 	h.expiring = h.expiring || in.expiring
 	if cause := context.Cause(reading); cause != nil {

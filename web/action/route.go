@@ -175,8 +175,8 @@ func (l *lookup) routeFacts(ctx context.Context, p *queuePlan, t *target) (facts
 			if own && t.facts.Exclusive {
 				return "a binding, which only the owner of an exclusive queue can make"
 			}
-			if _, asked := permissions[own]; !asked && err == nil && l.inspector != nil {
-				permissions[own], err = l.inspector.MissingPermission(ctx, Route{Queue: t.queue, OwnExchange: own})
+			if _, asked := permissions[own]; !asked && err == nil && l.broker != nil {
+				permissions[own], err = l.broker.MissingPermission(ctx, Route{Queue: t.queue, OwnExchange: own})
 			}
 			return permissions[own]
 		},

@@ -122,7 +122,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, framework.Route{})
 		s.restore.add(s.q.preparer, m)
 	} else if len(s.plan.targets[0].items) == 1 {
-		s.q.prepareToSend(ctx)
+		s.q.broker.PrepareToSend(ctx)
 	}
 	if s.q.Verb == Redrive {
 		it.checksum = checksum

@@ -38,7 +38,7 @@ func planOfPage(t *testing.T, patterns, typed string, limit int) string {
 	}}
 	defer desk.Close()
 
-	id, err := desk.Plan("dlq", Request{Verb: Delete, Chosen: chosen, Filter: filter, Limit: limit})
+	id, err := desk.Plan([]SourcePart{{Source: "dlq", Chosen: chosen}}, Request{Verb: Delete, Filter: filter, Limit: limit})
 	must(t, err)
 	job, _ := desk.Await(t.Context(), id, time.Minute, Planning)
 	return strings.Join(job.Plan, "\n")

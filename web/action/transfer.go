@@ -304,7 +304,7 @@ func (t *transfer) collect(outcomes ...Outcome) {
 
 // settleAndCount counts the target while the acknowledgements are being proven.
 func (t *transfer) settleAndCount(ctx context.Context) {
-	t.gauge.early = t.c.depthDuring(ctx, t.queue, t.settle)
+	t.gauge.early, _ = t.c.broker.DepthDuring(ctx, t.queue, t.settle) // after an error, it is not Counted
 }
 
 // settle takes one journal sync and one proof for all that was collected.

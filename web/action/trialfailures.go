@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // arrivalReads is how often within its wait a trial reads the arrivals of a held queue. Each costs a subscription.
@@ -113,10 +112,6 @@ func (w *failureWatch) poll(ctx context.Context, last bool) error {
 
 func (w *failureWatch) readArrivals(ctx context.Context, h *holding, last bool) error {
 	t := w.trial
-	if _, ok := h.held.(capability.ArrivalReader[Writer]); !ok {
-		t.blind = "this broker cannot show what comes back"
-		return nil
-	}
 	if !last && time.Since(w.readAt) < t.trialWait()/arrivalReads {
 		return nil
 	}

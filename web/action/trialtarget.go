@@ -10,7 +10,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/internal/ackproof"
-	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -73,19 +72,17 @@ func (w *targetWatch) readBaseline(ctx context.Context) {
 }
 
 func (w *targetWatch) statistics(ctx context.Context) (_ ackproof.Statistics, available bool) {
-	api, ok := w.observer.broker.(capability.AckCounter)
-	if !ok {
+	if w.observer.broker == nil {
 		return ackproof.Statistics{}, false
 	}
-	return api.AckStatistics(ctx, w.name.queue)
+	return w.observer.broker.AckStatistics(ctx, w.name.queue)
 }
 
 func (w *targetWatch) askAboutRetries(ctx context.Context) routing.Answer {
-	inspector, ok := w.observer.broker.(capability.RetryInspector)
-	if !ok || w.hasAPI {
+	if w.observer.broker == nil || w.hasAPI {
 		return routing.No
 	}
-	return inspector.DelaysRetries(ctx, w.name.queue)
+	return w.observer.broker.DelaysRetries(ctx, w.name.queue)
 }
 
 func (w *targetWatch) sent(ctx context.Context, messages int) {

@@ -80,7 +80,7 @@ func TestNodeCompatRouterWaitsForAChannel(t *testing.T) {
 			return fate, err
 		}},
 		"hold": {want: uint64(3), left: 3, request: func(ctx context.Context, r *Router) (count any, err error) {
-			err = r.Hold(ctx, "q", discardingWriter{}, func(_ context.Context, held action.Held) error {
+			err = r.Hold(ctx, "q", keepingAll(), func(_ context.Context, held action.Held) error {
 				count = held.Status().Held
 				return nil
 			})

@@ -24,7 +24,7 @@ import (
 // passive declare with 0 messages and 0 consumers (stat in rabbit_quorum_queue.erl).
 const leaderTimeout = 250 * time.Millisecond
 
-// Depth implements action.Inspector.
+// Depth implements action.Broker.
 func (r *Router) Depth(ctx context.Context, queue string) (d action.Depth, err error) {
 	if queue == "" { // to queue.declare, the empty name is the channel's last queue
 		return action.Depth{Gone: true}, nil
@@ -52,7 +52,7 @@ func (r *Router) DepthDuring(ctx context.Context, queue string, work func()) (d 
 	return d, err
 }
 
-// Content implements action.Inspector. For a quorum queue, the management API has only lagging counts.
+// Content implements action.Broker. For a quorum queue, the management API has only lagging counts.
 func (r *Router) Content(ctx context.Context, queue string) action.Content {
 	if r.broker.Product != source.RabbitMQ || !r.broker.AtLeast(3, 8) {
 		return action.Content{}

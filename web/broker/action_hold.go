@@ -140,19 +140,19 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 	h.ch = h.watch(s.ch, s.cancelled)
 	h.set = unacked.NewSet(h.kind, h.ch)
 
-	h.into.announce(s.c.Status())
+	h.into.to.Reading(s.c.Status())
 	h.err = h.read(ctx)
 	if LacksConsent(h.err) { // the action has seen nothing, and the set does not know the first message
 		s.leave(true)
 		return nil
 	}
-	if h.err = cmp.Or(h.err, h.into.readingEnded()); h.err == nil {
+	if h.err = cmp.Or(h.err, h.into.to.ReadingEnded()); h.err == nil {
 		h.err = h.use(ctx, h)
 	}
 
 	// The next queue's channel is opened while this one closes. A refusal would close the connection, which only a
 	// classic queue takes like any requeue.
-	s.servesSeveral = s.servesSeveral || h.into.onlyPlans()
+	s.servesSeveral = s.servesSeveral || h.into.to.OnlyPlans()
 	if s.servesSeveral && h.err == nil && h.kind == unacked.Classic {
 		opened := openInBackground(s.conn)
 		defer func() {

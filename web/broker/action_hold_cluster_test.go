@@ -24,7 +24,7 @@ func holdQueue(t *testing.T, cfg Config) action.Held {
 	go func() {
 		defer close(holding)
 		defer router.Close()
-		err = router.Hold(t.Context(), cfg.Queue, discardingWriter{}, func(ctx context.Context, held action.Held) error {
+		err = router.Hold(t.Context(), cfg.Queue, keepingAll(), func(ctx context.Context, held action.Held) error {
 			holding <- held
 			<-ctx.Done()
 			return nil

@@ -57,7 +57,7 @@ func (h *holder) spareChannels(ctx context.Context, depth int) (spare int, why s
 	spare = max(allowed-essentialChannels, 0)
 	why = fmt.Sprintf("the action uses at most %d", spare+essentialChannels)
 
-	if h.into.besideAnother() {
+	if h.into.to.BesideAnother() {
 		return 0, "the action holds another queue too"
 	}
 	if asked > 0 {
@@ -86,7 +86,7 @@ func (h *holder) Warnings() (warnings []string) {
 			"a quorum queue then takes them back in blocks, in any order.")
 	}
 
-	walked := h.layout.Walked(held, h.into.staying())
+	walked := h.layout.Walked(held, h.into.to.Staying())
 	enough := held/linearPerChannel + essentialChannels
 	if h.spreads() && walked >= noticeableWalk && h.s.c.cfg.Channels < enough {
 		const million = 1_000_000

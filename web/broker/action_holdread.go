@@ -122,7 +122,7 @@ func (h *holder) read(ctx context.Context) error {
 			affordable = max(affordable, b.depth-held)
 		}
 		var newChannel bool
-		n, newChannel = h.layout.Next(held, h.into.staying())
+		n, newChannel = h.layout.Next(held, h.into.to.Staying())
 		if n = h.limitStep(ctx, &b, held, min(n, affordable)); n > 0 && newChannel {
 			if err := h.extend(); err != nil {
 				return err
@@ -210,7 +210,7 @@ func (h *holder) endSteps(b *backlog) error {
 // the missing ones would take thousands of steps. The steps therefore grow with what was passed over, ever faster.
 func (h *holder) wanted() int {
 	const doublingSteps = 2
-	more, passed := h.into.wanted()
+	more, passed := h.into.to.Wanted()
 	if more == 0 {
 		return 0
 	}
@@ -227,7 +227,7 @@ func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
 	switch {
 	case !b.counted:
 		ready = n
-	case ready > 1 && ready <= n && (h.kind != unacked.Classic || !h.into.onlyPlans()):
+	case ready > 1 && ready <= n && (h.kind != unacked.Classic || !h.into.to.OnlyPlans()):
 		n = ready - 1 // the last message gets a subscription of its own: see step
 	default:
 		n = min(n, ready)

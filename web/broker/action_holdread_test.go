@@ -10,14 +10,6 @@ import (
 	"github.com/headerglass/headerglass/web/action"
 )
 
-// afterFirstCount runs a function between the preflight check and the first subscription.
-type afterFirstCount struct {
-	discardingWriter
-	do func()
-}
-
-func (w afterFirstCount) Reading(source.Status) { w.do() }
-
 func TestNodeCompatHoldingIsSizedForALateBacklog(t *testing.T) {
 	t.Parallel()
 	const depth = 2 * messagesPerChannel
@@ -36,10 +28,11 @@ func TestNodeCompatHoldingIsSizedForALateBacklog(t *testing.T) {
 		want = 1
 	}
 
-	fill := afterFirstCount{do: func() {
+	fill := keepingAll()
+	fill.afterFirstCount = func() {
 		c.publish(t, "", "q", 0, depth)
 		c.ready(t, "q", depth)
-	}}
+	}
 	must(t, router.Hold(t.Context(), "q", fill, func(_ context.Context, held action.Held) error {
 		if h, _ := held.(*holder); h.status.Held != depth || len(h.channels) != want {
 			t.Errorf("%d messages are held on %d channels, want %d on %d", h.status.Held, len(h.channels), depth, want)
@@ -74,7 +67,7 @@ func (c *client) holdWhile(t *testing.T, do func(delivered int) error) (read sou
 			t.Error(err)
 		}
 	}}
-	must(t, router.Hold(t.Context(), "q", w, func(_ context.Context, held action.Held) error {
+	must(t, router.Hold(t.Context(), "q", &keepingAction{Writer: w}, func(_ context.Context, held action.Held) error {
 		read = held.Status()
 		return nil
 	}))

@@ -1,14 +1,11 @@
 package broker
 
 import (
-	"math"
 	"sync"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // heldWriter passes the deliveries of a holding on to the action. It numbers them across channels, since each
@@ -89,50 +86,6 @@ func (w *heldWriter) held() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.count
-}
-
-// announce tells the action which broker and queue the deliveries will come from, if it wants to know.
-func (w *heldWriter) announce(st source.Status) {
-	if interested, ok := w.to.(capability.StartObserver); ok {
-		interested.Reading(st)
-	}
-}
-
-// readingEnded lets the action save what a requeue would lose.
-func (w *heldWriter) readingEnded() error {
-	if interested, ok := w.to.(capability.LastDeliverySaver); ok {
-		return interested.ReadingEnded()
-	}
-	return nil
-}
-
-// staying returns how many of the held messages will not be acknowledged: all, unless the
-// action can tell.
-func (w *heldWriter) staying() int {
-	if selective, ok := w.to.(capability.StayCounter); ok {
-		return selective.Staying()
-	}
-	return w.held()
-}
-
-// wanted is capability.LimitedReader for any action.
-func (w *heldWriter) wanted() (more, passed int) {
-	if limited, ok := w.to.(capability.LimitedReader); ok {
-		return limited.Wanted()
-	}
-	return math.MaxInt, 0
-}
-
-// besideAnother reports whether the action holds another queue too.
-func (w *heldWriter) besideAnother() bool {
-	several, ok := w.to.(capability.ChannelSharer)
-	return ok && several.BesideAnother()
-}
-
-// onlyPlans reports whether the action expects to acknowledge nothing of this reading.
-func (w *heldWriter) onlyPlans() bool {
-	planning, ok := w.to.(capability.Planner)
-	return ok && planning.OnlyPlans()
 }
 
 func (w *heldWriter) nextChannel() {

@@ -62,7 +62,7 @@ func permissionProbes(route action.Route) []permissionProbe {
 	}
 }
 
-// MissingPermission implements action.Inspector.
+// MissingPermission implements action.Broker.
 //
 // During a resource alarm RabbitMQ stops reading from every connection that has ever published. The probes
 // therefore use the publishing connection, so that the queues can still be counted then.

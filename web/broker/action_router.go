@@ -19,7 +19,6 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // Router implements action.Broker: it holds queues, looks them up and sends messages to them by name. It is
@@ -129,7 +128,7 @@ func (r *Router) Location() (address, vhost string) {
 	return strings.Join(slices.Sorted(slices.Values(r.dialer.Nodes())), ","), r.dialer.VHost()
 }
 
-// Cluster implements action.Inspector.
+// Cluster implements action.Broker.
 func (r *Router) Cluster(ctx context.Context) (string, error) {
 	if err := r.connect(ctx); err != nil {
 		return "", err
@@ -269,21 +268,5 @@ func (r *Router) bindOwnExchange(ctx context.Context, exchange, queue string) er
 	return fmt.Errorf("%w: exchange %s cannot be declared and bound: %s", action.ErrNoRoute, exchange, r.dialer.Mask(refusal.Reason))
 }
 
-var _ capability.RiskAccepter = (*Router)(nil)
-
 // Accepts reports whether Config.Accept has a risk. An action asks for the risks that only it can see.
 func (r *Router) Accepts(risk source.Risk) bool { return slices.Contains(r.cfg.Accept, risk) }
-
-// An action finds these by type assertions, which would fail silently.
-var (
-	_ capability.ConnectionSharer             = (*Router)(nil)
-	_ capability.DepthCounter[action.Depth]   = (*Router)(nil)
-	_ capability.ExchangePublisher            = (*Router)(nil)
-	_ capability.HoldPreparer                 = (*Router)(nil)
-	_ capability.SendPreparer                 = (*Router)(nil)
-	_ capability.RoutingProvider              = (*Router)(nil)
-	_ capability.AckCounter                   = (*Router)(nil)
-	_ capability.BlockRequeuer                = (*holder)(nil)
-	_ capability.Warner                       = (*holder)(nil)
-	_ capability.ArrivalReader[action.Writer] = (*holder)(nil)
-)

@@ -15,7 +15,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
-// Exists implements action.Broker.
+// Exists reports whether a queue may exist: it is false only if the broker says that it does not.
 func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
 	d, err := r.Depth(ctx, queue)
 	return !d.Gone, err
@@ -181,7 +181,7 @@ func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.
 	}
 }
 
-// DeadLettering implements action.Inspector.
+// DeadLettering implements action.Broker.
 func (r *Router) DeadLettering(ctx context.Context, queue string) (d action.DeadLettering, err error) {
 	if r.routes != nil {
 		if q, _ := r.routes.Queue(queue); len(q.DeadLettering) == 1 {
@@ -231,7 +231,7 @@ func (r *Router) FreshRouting(ctx context.Context) *routing.Model {
 	return model
 }
 
-// Bound implements action.Inspector. Only the management API tells bindings.
+// Bound implements action.Broker. Only the management API tells bindings.
 func (r *Router) Bound(ctx context.Context, exchange, key string) []string {
 	if queue, ours := strings.CutPrefix(exchange, management.OwnExchangePrefix); ours && r.management == nil {
 		return []string{queue}

@@ -26,8 +26,8 @@ func newBackoff() *backoff { return &backoff{random: rand.Float64} }
 
 // jitter returns a random number from 0 to 1.
 func (cfg *Config) jitter() float64 {
-	if cfg.random != nil {
-		return cfg.random()
+	if cfg.Network != nil {
+		return cfg.Network.Random()
 	}
 	return rand.Float64()
 }

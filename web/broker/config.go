@@ -151,6 +151,9 @@ type Config struct {
 	Archive *archive.Archive
 	// Writer takes the messages instead of Archive, for a reader that keeps none. It excludes History.
 	Writer Writer
+	// Wanted, if set, lets a Snapshot stop early. It returns how many more messages Writer needs at least, or
+	// math.MaxInt for all, and how many it has passed over.
+	Wanted func() (more, passed int)
 	// Logger gets one line for each change of state; nil: none.
 	Logger *slog.Logger
 	// Name is the connection's name on the broker; empty: "headerglass".
@@ -164,10 +167,10 @@ type Config struct {
 	CloseTimeout time.Duration // for giving back and closing
 	// ExitOnError makes Run return the first error instead of trying again.
 	ExitOnError bool
+	// Network, if set, replaces the real one.
+	Network *Network
 
-	ungathered bool           // for tests in virtual time, where a sleep under a mutex stops the clock
-	lasting    bool           // for tests whose broker cannot tell that its queue is not auto-delete
-	random     func() float64 // for tests that repeat a run; see jitter
+	lasting bool // for tests whose broker cannot tell that its queue is not auto-delete
 
 	refusals *refusals.Store // set by complete
 

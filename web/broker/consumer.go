@@ -79,15 +79,16 @@ type Consumer struct {
 
 // New checks the configuration and loads the history. It dials nothing.
 func New(cfg Config) (*Consumer, error) {
-	if simulated := cfg.simulatedNetwork(); simulated != nil {
-		return newSimulated(cfg, simulated.Network())
+	c, err := newFollowing(cfg)
+	if err != nil {
+		return nil, err
 	}
 
-	c, err := newFollowing(cfg)
-	if err == nil {
-		c.reserveChannels()
+	c.reserveChannels()
+	if cfg.Network != nil {
+		c.useNetwork(cfg.Network)
 	}
-	return c, err
+	return c, nil
 }
 
 // newConsumer returns a Consumer that stays in its mode.

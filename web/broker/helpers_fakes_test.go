@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -22,6 +23,33 @@ func (discardingWriter) Body([]byte) {}
 func (discardingWriter) Commit() uint64 { return 0 }
 
 func (discardingWriter) Abort() {}
+
+// keepingAction is an action that reads a whole queue into a Writer, and acknowledges nothing.
+type keepingAction struct {
+	Writer
+	// afterFirstCount, if set, runs between the preflight check and the first subscription.
+	afterFirstCount func()
+	held            atomic.Int64
+}
+
+func keepingAll() *keepingAction { return &keepingAction{Writer: discardingWriter{}} }
+
+func (a *keepingAction) Reading(source.Status) {
+	if a.afterFirstCount != nil {
+		a.afterFirstCount()
+	}
+}
+
+func (a *keepingAction) Commit() uint64 {
+	a.held.Add(1)
+	return a.Writer.Commit()
+}
+
+func (a *keepingAction) Staying() int             { return int(a.held.Load()) }
+func (*keepingAction) ReadingEnded() error        { return nil }
+func (*keepingAction) Wanted() (more, passed int) { return math.MaxInt, 0 }
+func (*keepingAction) BesideAnother() bool        { return false }
+func (*keepingAction) OnlyPlans() bool            { return false }
 
 // deliverOnce gives each subscription one message.
 func deliverOnce(redelivered bool, table []byte) func(*scriptConn, string, uint16, []byte) {

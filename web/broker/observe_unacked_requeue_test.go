@@ -103,7 +103,7 @@ func TestNodeCompatHoldingCountsWhatIsRequeuedBetweenItsCounts(t *testing.T) {
 	other := newLeavingReader(t, c)
 	router := newRouter(t, Config{URL: c.url(), ManagementURL: other.apiURL, Scan: ScanWhole})
 
-	must(t, router.Hold(t.Context(), "q", afterFirstCount{do: other.takeHalf}, func(_ context.Context, held action.Held) error {
+	must(t, router.Hold(t.Context(), "q", &keepingAction{Writer: discardingWriter{}, afterFirstCount: other.takeHalf}, func(_ context.Context, held action.Held) error {
 		if h, _ := held.(*holder); h.status.Held != sharedHalf || h.status.Unread != sharedHalf {
 			t.Errorf("%d messages are held and %d unread, want %d of each", h.status.Held, h.status.Unread, sharedHalf)
 		}

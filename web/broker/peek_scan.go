@@ -11,7 +11,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
-	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
@@ -250,12 +249,11 @@ func (s *session) scanStep(ctx context.Context, window, ready int, asked bool) (
 // next reader has to pass too, so the steps begin with one message and double. They are not limited any more once a
 // quorum queue needs its remaining subscriptions to reach the end.
 func (s *session) wantedStep(stepsLeft int) int {
-	reader, limited := s.c.cfg.Writer.(capability.LimitedReader)
-	if !limited || !s.c.cfg.Snapshot {
+	if s.c.cfg.Wanted == nil || !s.c.cfg.Snapshot {
 		return math.MaxInt
 	}
 
-	more, passed := reader.Wanted()
+	more, passed := s.c.cfg.Wanted()
 	mayBeQuorum := s.facts.Queue.Type != "classic"
 	reservedSteps := unacked.OrderedSubscriptions/2 + s.knownDepth()/scanStepSize
 

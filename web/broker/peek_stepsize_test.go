@@ -109,7 +109,7 @@ func readOnce(t *testing.T, way string, cfg Config, meanwhile func()) *stepWrite
 		router, err := NewRouter(cfg)
 		must(t, err)
 		defer router.Close()
-		must(t, router.Hold(t.Context(), "q", w, func(context.Context, action.Held) error {
+		must(t, router.Hold(t.Context(), "q", &keepingAction{Writer: w}, func(context.Context, action.Held) error {
 			meanwhile()
 			return nil
 		}))

@@ -97,7 +97,7 @@ func (c *Consumer) dial(ctx context.Context, d *dial.Dialer, to wire.Sink, gathe
 	conn, _, failed := d.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
 		tap := wire.TapConfig{Sink: to, Now: c.now, Stall: raw.LimitWrites(), Gets: true}
 		var socket net.Conn = raw
-		if gathered != nil && !c.cfg.ungathered {
+		if gathered != nil && c.cfg.Network == nil { // in virtual time, a sleep under a mutex would stop the clock
 			socket = &gathering{Socket: raw, sink: gathered}
 		}
 		t = &transport{Tap: wire.NewTap(socket, tap), raw: raw}

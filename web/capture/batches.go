@@ -68,7 +68,6 @@ type lineSplitter struct {
 	in *bodyFilter
 	// mayPause is set for a pipe, whose lines must not wait for those that follow.
 	mayPause bool
-	begun    bool
 }
 
 // fill replaces the lines of b with the next ones.
@@ -99,11 +98,6 @@ func (l *lineSplitter) fill(b *batch) {
 			enough = err != nil || l.mayPause || b.long != nil || len(b.text) >= batchBytes/2
 		}
 	}
-
-	if !l.begun && bytes.HasPrefix(b.text, []byte(byteOrderMark)) {
-		copy(b.text, "   ") // white space of the same length
-	}
-	l.begun = true
 }
 
 // readBatches records the lines of in, in order. It reads and records in the caller's goroutine, so nothing is left

@@ -3,7 +3,6 @@ package capture
 import (
 	"bufio"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -13,9 +12,9 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // Why a file is of none of the kinds that can be read.
@@ -146,9 +145,8 @@ func (f *File) recognize(r io.Reader) error {
 			return errCompressed
 		}
 	}
-	if order := spelled.ByteOrder(head); err == nil && order != nil {
-		text := unicode.UTF16(order == binary.LittleEndian, unicode.UseBOM)
-		in, head, err = peek(text.NewDecoder().Reader(in))
+	if err == nil { // no binary format begins with a byte order mark
+		in, head, err = peek(transform.NewReader(in, unicode.BOMOverride(transform.Nop)))
 	}
 	if err != nil {
 		return err
@@ -178,9 +176,6 @@ func peek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 // peeked is how many bytes are enough to know a format, white space before an export's first line
 // included.
 const peeked = 512
-
-// byteOrderMark is what some editors put before UTF-8.
-const byteOrderMark = "\ufeff"
 
 // Name is the name that the file was opened by.
 func (f *File) Name() string { return f.name }

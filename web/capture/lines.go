@@ -35,12 +35,12 @@ func checkReceived(t time.Time) error {
 
 // isJSON reports whether a file begins with an object, or with an array of objects or of nothing.
 func isJSON(head []byte) bool {
-	text := bytes.TrimSpace(bytes.TrimPrefix(head, []byte(byteOrderMark)))
+	text := bytes.TrimSpace(head)
 	if items, isArray := bytes.CutPrefix(text, []byte("[")); isArray {
 		text = bytes.TrimSpace(items)
 		return bytes.HasPrefix(text, []byte("{")) || string(text) == "]"
 	}
-	return bytes.HasPrefix(text, []byte("{"))
+	return bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("{\x00"))
 }
 
 // readLines reads an export.jsonl, or the JSON of another tool.

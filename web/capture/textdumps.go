@@ -3,7 +3,10 @@ package capture
 import (
 	"bufio"
 	"bytes"
+	"fmt"
 	"regexp"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // textDumpError refuses what another tool has written for people. It is an ErrFormat.
@@ -30,12 +33,15 @@ func whyUnknown(in *bufio.Reader, head []byte) error {
 	}
 
 	// A table's upper border is as wide as its longest payload.
-	if regexp.MustCompile(`^\x{feff}?\s*(\+-|[\x{2500}-\x{257f}])`).Match(head) {
+	if regexp.MustCompile(`^\s*(\+-|[\x{2500}-\x{257f}])`).Match(head) {
 		head, _ = in.Peek(readBuffer) // a shorter file is no error here
 	}
 	inJSON := bytes.Contains(head, []byte(`"message_count"`)) // with other text before it
 	if !inJSON && bytes.Contains(head, []byte("routing_key")) && bytes.Contains(head, []byte("message_count")) {
 		return errAdminTable
+	}
+	if _, err := spelled.Text(head); err != nil {
+		return fmt.Errorf("%w; %w", ErrFormat, spelled.ErrEncoding)
 	}
 	return ErrFormat
 }

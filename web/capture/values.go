@@ -14,17 +14,13 @@ import (
 
 // isLaidOut reports whether JSON that begins like this is an array, or has objects of several lines.
 func isLaidOut(head []byte) bool {
-	text := bytes.TrimSpace(bytes.TrimPrefix(head, []byte(byteOrderMark)))
+	text := bytes.TrimSpace(head)
 	first, _, more := bytes.Cut(text, []byte("\n"))
 	return bytes.HasPrefix(text, []byte("[")) || (more && string(bytes.TrimSpace(first)) == "{")
 }
 
 // readValues reads messages that follow each other in any layout, or are the items of arrays.
 func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
-	skipped := 0
-	if head, _ := in.Peek(len(byteOrderMark)); string(head) == byteOrderMark {
-		skipped, _ = in.Discard(len(byteOrderMark))
-	}
 	head, _ := in.Peek(peeked)
 	inArrays := bytes.HasPrefix(bytes.TrimSpace(head), []byte("["))
 	filter := &bodyFilter{in: in, keep: s.retention, layout: inSequence}
@@ -58,7 +54,7 @@ func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
 			err = io.ErrUnexpectedEOF
 		}
 		if err != nil {
-			return &Error{Offset: at + int64(skipped), Err: err}
+			return &Error{Offset: at, Err: err}
 		}
 	}
 	return ctx.Err()

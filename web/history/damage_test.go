@@ -237,7 +237,7 @@ func TestMissingFilesAreNamed(t *testing.T) {
 		}
 	}
 	s = open(t, dir, Config{})
-	if st := s.Stats(); len(st.Damage) != 1 || !strings.Contains(st.Damage[0], "has no log file") || !s.Unclean() {
+	if st := s.Stats(); len(st.Damage) != 1 || !strings.Contains(st.Damage[0], "has no log file") {
 		t.Errorf("all are gone: %q", st.Damage)
 	}
 }

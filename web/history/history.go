@@ -83,11 +83,10 @@ type Config struct {
 // History keeps messages on disk. One goroutine at a time may use it; Stats, Holds, NewRecord,
 // Fetch, Lacks and Rest are safe for all.
 type History struct {
-	cfg     Config
-	dir     string
-	disk    disk
-	key     [keyBytes]byte
-	unclean bool
+	cfg  Config
+	dir  string
+	disk disk
+	key  [keyBytes]byte
 	// temporary is the directory that Close removes; only the view of a spool has one.
 	temporary string
 
@@ -320,7 +319,6 @@ func (s *History) readKey(headers []header, some bool) error {
 	case ok:
 		s.key = h.key
 		if !some {
-			s.unclean = true
 			s.note(Damage{File: keyFile, Whole: true})
 		}
 		return nil
@@ -402,7 +400,6 @@ func (s *History) readNewest() error {
 		// what cannot be read stays as it is
 		s.end, s.written, s.roll = l.size, l.size, found.end != l.size
 		l.barren = s.roll && found.next == l.first
-		s.unclean = s.unclean || s.roll || found.last != kindClosed
 	}
 	s.durable = s.next
 	if s.readOnly {
@@ -487,7 +484,7 @@ func (s *History) removeEmpty() error {
 			continue
 		}
 		if i == len(s.files)-1 {
-			s.unclean, s.next = true, max(s.next, l.first)
+			s.next = max(s.next, l.first)
 		}
 		if s.readOnly {
 			_ = l.f.Close()
@@ -564,10 +561,6 @@ func (s *History) explain(err error) error {
 	}
 	return fmt.Errorf("the history in %s: %w", s.dir, err)
 }
-
-// Unclean reports whether the history was not closed in good order before Open: its process was
-// killed, or the machine stopped. What it had been delivered and had not acknowledged comes again.
-func (s *History) Unclean() bool { return s.unclean }
 
 // Key is a secret of the history's own for fingerprints, the same whenever it is opened.
 func (s *History) Key() [32]byte { return s.key }

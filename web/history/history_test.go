@@ -133,9 +133,6 @@ func bytesOf(t testing.TB, dir string) (n int64) {
 func TestEverythingIsThereAgain(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "folder")
 	s := open(t, dir, Config{})
-	if s.Unclean() {
-		t.Error("a new history ended uncleanly")
-	}
 	key := s.Key()
 	sizes := map[int]int{100: 300_000, 101: 3 << 20, 102: 0}
 	appendAll(t, s, messages(s, 0, 100, 50))
@@ -146,8 +143,8 @@ func TestEverythingIsThereAgain(t *testing.T) {
 	}
 	s.Close()
 	s = open(t, dir, Config{})
-	if s.Key() != key || key == [32]byte{} || s.Unclean() {
-		t.Errorf("the key has changed: %v; unclean: %v", s.Key() != key, s.Unclean())
+	if s.Key() != key || key == [32]byte{} {
+		t.Errorf("the key has changed: %v", s.Key() != key)
 	}
 	appendAll(t, s, messages(s, 102, 2, 0))
 	a, l := load(t, s, archive.Config{BodyLimit: 100})

@@ -110,8 +110,8 @@ func TestAHundredKills(t *testing.T) {
 		s := open(t, dir, Config{MaxBytes: MinMaxBytes, DropOldest: true})
 		a, _ := load(t, s, killed(s))
 		got := numbers(a)
-		if len(got) == 0 || !s.Unclean() {
-			t.Fatalf("kill %d: %d messages; unclean: %v", i, len(got), s.Unclean())
+		if len(got) == 0 {
+			t.Fatalf("kill %d: %d messages", i, len(got))
 		}
 		for j := 1; j < len(got); j++ {
 			if got[j] <= got[j-1] {

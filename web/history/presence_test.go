@@ -58,9 +58,8 @@ func TestDeletedFilesAreWrittenAgain(t *testing.T) {
 				}
 				s = open(t, dir, Config{})
 				a, _ := load(t, s, archive.Config{})
-				if !slices.Equal(numbers(a), upTo(0, 11)) || len(s.Stats().Damage) > 0 || s.Unclean() ||
-					s.Key() != key {
-					t.Errorf("%s: %v, %+v, unclean: %v", when, numbers(a), s.Stats(), s.Unclean())
+				if !slices.Equal(numbers(a), upTo(0, 11)) || len(s.Stats().Damage) > 0 || s.Key() != key {
+					t.Errorf("%s: %v, %+v", when, numbers(a), s.Stats())
 				}
 			}
 		})
@@ -93,45 +92,5 @@ func TestReplacedFilesAreLeftAlone(t *testing.T) {
 	}
 	if err := errors.Join(s.Check(), s.Holds()); err != nil {
 		t.Errorf("put back: %v", err)
-	}
-}
-
-// TestUnclean: only a history that was closed ended in good order.
-func TestUnclean(t *testing.T) {
-	d := newMemoryDisk()
-	for _, tc := range []struct {
-		name    string
-		use     func(s *History)
-		unclean bool // as the next one that opens it says
-	}{
-		{"killed before the first message", func(*History) {}, true},
-		{"closed without a message", func(s *History) { s.Close() }, false},
-		{"killed after a message", func(s *History) { appendAll(t, s, messages(s, 0, 1, 10)) }, true},
-		{"closed after a message", func(s *History) {
-			appendAll(t, s, messages(s, 1, 1, 10))
-			s.Close()
-		}, false},
-		{"closed after a failure", func(s *History) {
-			d.left, d.failed = 0, false
-			if _, err := s.Append(messages(s, 2, 1, 10)); err == nil {
-				t.Error("it does not fail")
-			}
-			d.left = -1
-			s.Close()
-		}, true},
-	} {
-		s, err := openOn(d, "folder", Config{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		tc.use(s)
-		next, err := openOn(d, "folder", Config{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if next.Unclean() != tc.unclean {
-			t.Errorf("%s: unclean is %v", tc.name, next.Unclean())
-		}
-		next.Close()
 	}
 }

@@ -147,8 +147,8 @@ func TestRetention_AgeAcrossStarts(t *testing.T) {
 				}
 			}
 			s := start(t, dir, Config{})
-			if st := s.Stats(); st.Messages != tc.want || len(st.Damage) > 0 || s.Unclean() {
-				t.Errorf("want %d messages: %+v, unclean: %t", tc.want, st, s.Unclean())
+			if st := s.Stats(); st.Messages != tc.want || len(st.Damage) > 0 {
+				t.Errorf("want %d messages: %+v", tc.want, st)
 			}
 			if n := loggedDeletions(log.String()); n != 10-tc.want {
 				t.Errorf("%d deletions are logged:\n%s", n, &log)

@@ -66,7 +66,6 @@ func (w *window) frame(at int64, seed uint32) (f frame, ok bool) {
 type scan struct {
 	messages uint64 // that are sound
 	next     uint64 // number of the message behind the last
-	last     kind   // of the last sound frame; 0: there is none
 	end      int64  // of the last sound frame
 	damage   []Damage
 	lost     uint64
@@ -89,7 +88,7 @@ func (l *logFile) scan(until uint64, each func(at int64, f frame, w *window)) (s
 				if f.number > s.next { // what was before it is missing, though nothing is damaged
 					s.gap(at, at, f.number)
 				}
-				s.last, s.end, s.next = f.kind, end, next
+				s.end, s.next = end, next
 				if f.kind == kindMessage {
 					s.messages++
 					each(at, f, w)

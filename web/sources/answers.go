@@ -12,7 +12,7 @@ import (
 // for a query slot as Find does, and a timeout is not an error but shows in the coverage.
 func (v View) Count(ctx context.Context, q Query, limit time.Duration) (query.Count, Coverage, error) {
 	var n query.Count
-	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r Request) (_ query.Explain, err error) {
+	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r scanRequest) (_ query.Explain, err error) {
 		n, err = v.count(ctx, q.Filter, r)
 		return n.Explain, err
 	})
@@ -24,7 +24,7 @@ func (v View) Values(
 	ctx context.Context, q Query, of *query.Operand, most int, limit time.Duration,
 ) (query.Facet, Coverage, error) {
 	var f query.Facet
-	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r Request) (_ query.Explain, err error) {
+	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r scanRequest) (_ query.Explain, err error) {
 		f, err = v.facet(ctx, q.Filter, r, of, most)
 		return f.Explain, err
 	})
@@ -34,7 +34,7 @@ func (v View) Values(
 // Histogram counts the matches of q over time, in the bars that the page shows.
 func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (query.Histogram, Coverage, error) {
 	h := query.Histogram{Complete: true}
-	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r Request) (_ query.Explain, err error) {
+	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r scanRequest) (_ query.Explain, err error) {
 		axis, ok := v.axis(r)
 		switch {
 		case ok && q.Clock != nil:
@@ -63,7 +63,7 @@ func (q *Query) FilterWithRange() *query.Filter {
 
 // cover runs a scan over all matches of q, and returns how far it came.
 func (v View) cover(
-	ctx context.Context, q Query, limit time.Duration, scan func(context.Context, Request) (query.Explain, error),
+	ctx context.Context, q Query, limit time.Duration, scan func(context.Context, scanRequest) (query.Explain, error),
 ) (Coverage, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
@@ -96,7 +96,7 @@ func (v View) EachStored(ctx context.Context, q Query, do func(archive.Message) 
 	return v.eachStored(ctx, q.Filter, q.whole(), do)
 }
 
-func (v View) eachStored(ctx context.Context, filter *query.Filter, r Request, do func(archive.Message) error) error {
+func (v View) eachStored(ctx context.Context, filter *query.Filter, r scanRequest, do func(archive.Message) error) error {
 	r.Ascending = true
 	r.Limit = maxLook
 	r.Over = make(Position, len(v.members))

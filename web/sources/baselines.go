@@ -82,7 +82,7 @@ func (v View) CopyBaseline(g *FailureGroup, chosen string) error {
 		origin.Compared = nil
 	}
 
-	v.set.origins.put(g, origin)
+	v.set.origins.Add(originKey{g.Example.Source, g.Cause}, origin)
 	if len(origin.Compared) == 0 {
 		return nil
 	}
@@ -104,7 +104,7 @@ func (v View) baselineMembers() (list []*member) {
 	for i, m := range v.members {
 		for _, b := range v.alone(i).Baselines() {
 			if !b.Running {
-				list = append(list, &member{Source: b.Source("", m.Dialect), names: names{now: v.set.Now}})
+				list = append(list, &member{Source: b.Source("", m.Dialect), names: newNames(v.set.Now)})
 			}
 		}
 	}

@@ -67,7 +67,7 @@ func TestBaselines_WhereTheKeyLeadsToTwoQueues(t *testing.T) {
 		t.Fatal(err)
 	}
 	found.Groups[0].Origin = OriginOf(&g, both)
-	err = ExplainBatchesBesideLive(t.Context(), Query{}, found.Groups, func(visit func(View) error) error { return visit(v) }, nil, v.healthyOutside())
+	err = ExplainBatches(t.Context(), Query{}, found.Groups, func(visit func(View) error) error { return visit(v) }, nil, v.healthyOutside())
 	if got := found.Groups[0].Baseline; err != nil || got != fakeArrivals {
 		t.Errorf("compared with %d of both queues, want %d: %v", got, fakeArrivals, err)
 	}

@@ -12,7 +12,7 @@ import (
 func (v View) Time() time.Time { return v.set.Now() }
 
 // over is the histogram of the matches by a time that the messages record. The first scan finds the axis.
-func (v View) over(ctx context.Context, f *query.Filter, r Request, clock *query.Operand) (query.Histogram, error) {
+func (v View) over(ctx context.Context, f *query.Filter, r scanRequest, clock *query.Operand) (query.Histogram, error) {
 	parts := v.parts(f, r)
 	counted, matched, explain, err := parts.Timeline(ctx, clock, query.Axis{})
 	h := query.Histogram{Matched: matched, NoTime: counted.NoTime, Explain: explain}

@@ -30,8 +30,8 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	select {
-	case v.set.insights.slot <- struct{}{}:
-		defer func() { <-v.set.insights.slot }()
+	case v.set.explaining <- struct{}{}:
+		defer func() { <-v.set.explaining }()
 	case <-ctx.Done():
 		return unlessTimedOut(ctx.Err())
 	}
@@ -48,7 +48,7 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 	in.Healthy = v.healthyOutside().baselines(q)
 	insights, err := explain.Groups(ctx, in)
 	if err == nil {
-		v.set.insights.put(v.insightKey(q, found), insights)
+		v.set.insights.Add(v.insightKey(q, found), insights)
 		found.setInsights(insights)
 	}
 	return unlessTimedOut(err)
@@ -56,7 +56,7 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 
 // Explained is Explain if its result is cached, and reports whether it was.
 func (v View) Explained(q Query, found *Failures) bool {
-	if insights, ok := v.set.insights.get(v.insightKey(q, found)); ok || len(found.Groups) == 0 {
+	if insights, ok := v.set.insights.Get(v.insightKey(q, found)); ok || len(found.Groups) == 0 {
 		found.setInsights(insights)
 	}
 	return found.Explained
@@ -83,18 +83,10 @@ func (v View) CountShared(ctx context.Context, q Query, c *CauseOverview, limit 
 
 // ExplainBatches is Explain for a reader that keeps no view of all messages. batches shows them in the same order each
 // time that it is called. groups are sorted by falling count.
-func ExplainBatches(ctx context.Context, q Query, groups []FailureGroup, batches func(visit func(View) error) error) error {
-	return ExplainBatchesBeside(ctx, q, groups, batches, View{})
-}
-
-// ExplainBatchesBeside is ExplainBatches with the sources of healthy as a baseline.
-func ExplainBatchesBeside(ctx context.Context, q Query, groups []FailureGroup, batches func(visit func(View) error) error, healthy View) error {
-	return ExplainBatchesBesideLive(ctx, q, groups, batches, nil, healthy)
-}
-
-// ExplainBatchesBesideLive is ExplainBatchesBeside for a baseline that was copied after the batches were read. later
-// shows the dead letters after the copy, whose originals are not healthy. It may be nil.
-func ExplainBatchesBesideLive(
+//
+// healthy is the baseline, and may be zero. If it was copied after the batches were read, later shows the dead letters
+// after the copy, whose originals are not healthy. Otherwise later is nil.
+func ExplainBatches(
 	ctx context.Context, q Query, groups []FailureGroup, batches, later func(visit func(View) error) error, healthy View,
 ) error {
 	in := explainInput(q, groups, batches)
@@ -194,6 +186,8 @@ func (v View) healthyOutside() View {
 	return others
 }
 
+const mostCachedInsights = 8
+
 // insightKey is equal while the same messages have failed. Healthy traffic never stops, so it counts only each time
 // that it doubles.
 func (v View) insightKey(q Query, found *Failures) (key [sha256.Size]byte) {
@@ -212,36 +206,4 @@ func (v View) insightKey(q Query, found *Failures) (key [sha256.Size]byte) {
 	}
 	h.Sum(key[:0])
 	return key
-}
-
-// insightCache has the latest results of Explain.
-type insightCache struct {
-	// slot lets one request explain at a time, since each has a sample in memory.
-	slot chan struct{}
-
-	mu      sync.Mutex
-	entries []cachedInsights // the newest last
-}
-
-type cachedInsights struct {
-	key      [sha256.Size]byte
-	insights []Insight
-}
-
-func (c *insightCache) get(key [sha256.Size]byte) ([]Insight, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, e := range c.entries {
-		if e.key == key {
-			return e.insights, true
-		}
-	}
-	return nil, false
-}
-
-func (c *insightCache) put(key [sha256.Size]byte, insights []Insight) {
-	const most = 8
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.entries = append(c.entries[max(0, len(c.entries)-most+1):], cachedInsights{key, insights})
 }

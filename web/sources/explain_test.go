@@ -186,7 +186,7 @@ func TestExplain_ASampleGivesTheSameAnswerEachTime(t *testing.T) {
 	set := e.sourcesOf(t, nil)
 	first := explained(t, set)["q"]
 	e.expect(t, first, 0.8, "tenant = 'hooli'")
-	set.insights.entries = nil
+	set.insights.Purge()
 	if again := explained(t, set)["q"]; !reflect.DeepEqual(first, again) {
 		t.Errorf("got %+v and then %+v", first.Insight, again.Insight)
 	}

@@ -133,9 +133,9 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 }
 
 // whole is the request for all matches of q, without cursors or a limit.
-func (q *Query) whole() Request {
+func (q *Query) whole() scanRequest {
 	r := q.request()
-	return Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To, OmitNoTime: r.OmitNoTime}}
+	return scanRequest{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To, OmitNoTime: r.OmitNoTime}}
 }
 
 func timedOutOrNil(err error) bool { return err == nil || errors.Is(err, context.DeadlineExceeded) }

@@ -14,7 +14,7 @@ import (
 
 // find returns a page of the messages that match f, newest first also where the request is for the
 // oldest: then they are those next to its place. A nil filter matches all.
-func (v View) find(ctx context.Context, f *query.Filter, r Request) (Page, error) {
+func (v View) find(ctx context.Context, f *query.Filter, r scanRequest) (Page, error) {
 	p, err := v.look(ctx, f, r)
 	if r.Ascending {
 		slices.Reverse(p.Messages)
@@ -23,7 +23,7 @@ func (v View) find(ctx context.Context, f *query.Filter, r Request) (Page, error
 }
 
 // look is find in the order of the request.
-func (v View) look(ctx context.Context, f *query.Filter, r Request) (Page, error) {
+func (v View) look(ctx context.Context, f *query.Filter, r scanRequest) (Page, error) {
 	release, err := v.set.Queries.Acquire(ctx)
 	if err != nil {
 		return Page{}, err
@@ -151,7 +151,7 @@ func (v View) lastMatches(ctx context.Context, q Query, most int, visit func(arc
 
 // lookNow shows what a look finds now. Nothing of the archives is kept while it waits its turn, nor
 // when it returns.
-func (v View) lookNow(ctx context.Context, f *query.Filter, r Request, show func(Page)) error {
+func (v View) lookNow(ctx context.Context, f *query.Filter, r scanRequest, show func(Page)) error {
 	release, err := v.set.Queries.Acquire(ctx)
 	if err != nil {
 		return err
@@ -255,7 +255,7 @@ type place struct {
 }
 
 // places are those of a page, and where to go on.
-func (v View) places(ctx context.Context, f *query.Filter, r Request, dst []place) ([]place, Position, error) {
+func (v View) places(ctx context.Context, f *query.Filter, r scanRequest, dst []place) ([]place, Position, error) {
 	var next Position
 	err := v.lookNow(ctx, f, r, func(p Page) {
 		for _, m := range p.Messages {

@@ -1,7 +1,6 @@
 package sources
 
 import (
-	"sync"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -13,12 +12,11 @@ const (
 	mostCachedHints = 64
 )
 
-// hintCache spares a client that polls the cost of its hints, which can be several times that of its query. They are
+// timedHints spare a client that polls the cost of its hints, which can be several times that of its query. They are
 // kept for as long as the header names that they are made from.
-type hintCache struct {
-	mu    sync.Mutex
-	since time.Time
-	hints map[hintKey]Hints
+type timedHints struct {
+	Hints
+	at time.Time
 }
 
 type hintKey struct {
@@ -36,7 +34,6 @@ func (v View) cachedHints(q *Query, found Outcome, compute func() Hints) Hints {
 		return compute()
 	}
 
-	c := &v.names.hints
 	key := hintKey{
 		written: q.written, filter: q.Filter.String(), from: q.From.Unix(), to: q.To.Unix(), dialect: q.Dialect, found: found,
 		unattended: q.Unattended,
@@ -48,19 +45,12 @@ func (v View) cachedHints(q *Query, found Outcome, compute func() Hints) Hints {
 		key.counted = q.counted.String()
 	}
 
-	c.mu.Lock()
-	if now := v.names.now(); c.hints == nil || now.Sub(c.since) >= namesFor || len(c.hints) >= mostCachedHints {
-		c.since, c.hints = now, map[hintKey]Hints{}
-	}
-	hints, cached := c.hints[key]
-	c.mu.Unlock()
-	if cached {
-		return hints
+	now := v.names.now()
+	if cached, ok := v.names.hints.Get(key); ok && now.Sub(cached.at) < namesFor {
+		return cached.Hints
 	}
 
-	hints = compute()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.hints[key] = hints
+	hints := compute()
+	v.names.hints.Add(key, timedHints{hints, now})
 	return hints
 }

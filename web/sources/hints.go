@@ -154,7 +154,7 @@ func (h *Hinter) sampleBodies(ctx context.Context, v View) {
 			return
 		}
 
-		r := Request{PageRequest: query.PageRequest{Limit: SampledBodies}}
+		r := scanRequest{PageRequest: query.PageRequest{Limit: SampledBodies}}
 		r.Ascending = oldest
 		if oldest {
 			r.Over = make(Position, len(v.members))

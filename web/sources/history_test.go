@@ -69,7 +69,7 @@ func TestPagesFromDiskAreBoundedByBytes(t *testing.T) {
 	}
 	for _, sources := range []int{1, 2} {
 		v := onDisk(t, Config{}, sources, 24, make([]byte, 1<<20), 1<<20)
-		r := Request{PageRequest: query.PageRequest{Limit: 1000, Ascending: true}}
+		r := scanRequest{PageRequest: query.PageRequest{Limit: 1000, Ascending: true}}
 		sorted := asked(nil, r)
 		sorted.Order = query.Order{{By: by}}
 		p, err := v.Run(t.Context(), sorted)

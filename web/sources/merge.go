@@ -11,9 +11,9 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
-// Request says which messages of a view to look at, and how. Its Before and After are not used:
+// scanRequest says which messages of a view to look at, and how. Its Before and After are not used:
 // Under and Over take their place.
-type Request struct {
+type scanRequest struct {
 	query.PageRequest
 	// Under and Over are places that the messages are below and above; nil: there is none.
 	Under, Over Position
@@ -36,7 +36,7 @@ type Page struct {
 const defaultLimit = 100
 
 // page is a page in the order of the request.
-func (v View) page(ctx context.Context, f *query.Filter, r Request) (Page, error) {
+func (v View) page(ctx context.Context, f *query.Filter, r scanRequest) (Page, error) {
 	r.Budget = cmp.Or(r.Budget, v.set.Budget)
 	f = cmp.Or(f, v.set.all)
 	if len(v.members) == 1 {
@@ -59,7 +59,7 @@ func boundary(next uint64, ascending bool) uint64 {
 }
 
 // scan is r for one of the sources.
-func (v View) scan(i int, r Request) query.PageRequest {
+func (v View) scan(i int, r scanRequest) query.PageRequest {
 	one := r.PageRequest
 	one.ArchiveDialect = v.members[i].Archive.Dialect()
 	if one.Dialect == nil {
@@ -80,7 +80,7 @@ func (v View) scan(i int, r Request) query.PageRequest {
 }
 
 // parts returns the matches of f in each source, to be counted together.
-func (v View) parts(f *query.Filter, r Request) query.Parts {
+func (v View) parts(f *query.Filter, r scanRequest) query.Parts {
 	parts := make(query.Parts, len(v.snaps))
 	for i, snap := range v.snaps {
 		parts[i] = query.Part{Filter: cmp.Or(f, v.set.all), Snapshot: snap, Request: v.scan(i, r)}
@@ -119,7 +119,7 @@ const least = 2
 
 // merge is a page over several sources: each time the newest of the next messages of all, or the
 // oldest. What is shown of a source is in its own order whatever its clock has done.
-func (v View) merge(ctx context.Context, f *query.Filter, r Request) (p Page, _ error) {
+func (v View) merge(ctx context.Context, f *query.Filter, r scanRequest) (p Page, _ error) {
 	begun := v.set.Now()
 	budget := cmp.Or(r.Budget, query.DefaultBudget)
 	limit := cmp.Or(max(r.Limit, 0), defaultLimit)
@@ -266,7 +266,7 @@ func (f flow) ahead(of flow, ascending bool) bool {
 }
 
 // rest is where the flows go on; nil: all have ended.
-func (v View) rest(flows []flow, r Request) Position {
+func (v View) rest(flows []flow, r scanRequest) Position {
 	p := make(Position, len(flows))
 	further := false
 	for i, f := range flows {

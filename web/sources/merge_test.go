@@ -91,7 +91,7 @@ func TestPagesOfSeveral(t *testing.T) {
 					}
 					f := filter(t, tt.filter)
 					for _, ascending := range []bool{true, false} {
-						r := with(limited(limit), func(r *Request) { r.Ascending = ascending })
+						r := with(limited(limit), func(r *scanRequest) { r.Ascending = ascending })
 						var got []Key
 						for pages := 0; ; pages++ {
 							p, err := v.Run(t.Context(), asked(f, r))
@@ -219,14 +219,14 @@ func TestSummaryOfSeveral(t *testing.T) {
 	for _, tt := range []struct {
 		name, filter string
 		split        *query.Operand
-		r            Request
+		r            scanRequest
 	}{
-		{"everything", "", nil, Request{}},
-		{"a filter", "tenant = t2", nil, Request{}},
-		{"by shape", "tenant", nil, Request{}},
-		{"values", "", tenant, Request{}},
-		{"values of matches", "tenant IN (t1, t2)", tenant, Request{}},
-		{"a time", "", tenant, with(Request{}, func(r *Request) { r.From = noon.Add(20 * time.Second) })},
+		{"everything", "", nil, scanRequest{}},
+		{"a filter", "tenant = t2", nil, scanRequest{}},
+		{"by shape", "tenant", nil, scanRequest{}},
+		{"values", "", tenant, scanRequest{}},
+		{"values of matches", "tenant IN (t1, t2)", tenant, scanRequest{}},
+		{"a time", "", tenant, with(scanRequest{}, func(r *scanRequest) { r.From = noon.Add(20 * time.Second) })},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got, err1 := v.Summary(t.Context(), asked(filter(t, tt.filter), tt.r), tt.split, time.Minute)
@@ -287,7 +287,7 @@ func TestSet(t *testing.T) {
 	if !ok || over[2] != 0 {
 		t.Fatalf("the place is %v", over)
 	}
-	p, err := v.Run(t.Context(), asked(nil, with(limited(9), func(r *Request) { r.Over, r.Ascending = over, true })))
+	p, err := v.Run(t.Context(), asked(nil, with(limited(9), func(r *scanRequest) { r.Over, r.Ascending = over, true })))
 	if got := fmt.Sprint(keys(v, p.Messages)); err != nil || got != "[{c 1}]" {
 		t.Errorf("after it came %s, %v", got, err)
 	}

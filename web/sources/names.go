@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
@@ -17,10 +19,14 @@ import (
 // namesFor is how long a count of the names serves.
 const namesFor = time.Second
 
+func newNames(now func() time.Time) names {
+	return names{now: now, hints: newCache[hintKey, timedHints](mostCachedHints)}
+}
+
 // names holds the count of header names that pages and live feeds of one view share.
 type names struct {
 	now   func() time.Time
-	hints hintCache
+	hints *lru.Cache[hintKey, timedHints]
 
 	properties propertyScan
 
@@ -87,7 +93,7 @@ func (v View) countAll() query.Names {
 }
 
 // matchedNames are the names of the messages that match.
-func (v View) matchedNames(ctx context.Context, f *query.Filter, r Request) (sum query.Names, err error) {
+func (v View) matchedNames(ctx context.Context, f *query.Filter, r scanRequest) (sum query.Names, err error) {
 	if len(v.snaps) == 1 {
 		return f.Names(ctx, v.snaps[0], v.scan(0, r))
 	}
@@ -217,7 +223,7 @@ func (v View) CompleteValue(ctx context.Context, typed query.UnfinishedValue, mo
 		return nil, err
 	}
 	defer end()
-	facet, err := v.facet(ctx, typed.Filter, Request{}, typed.Operand, most)
+	facet, err := v.facet(ctx, typed.Filter, scanRequest{}, typed.Operand, most)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = nil
 	}

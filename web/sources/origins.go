@@ -2,7 +2,6 @@ package sources
 
 import (
 	"slices"
-	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources/internal/explain"
@@ -13,12 +12,6 @@ type Origin = explain.Origin
 
 // mostOrigins is far more than the copies of live traffic that are kept.
 const mostOrigins = 256
-
-// originCache has the queues that were looked up for copies of live traffic, so that no page has to ask the broker.
-type originCache struct {
-	mu     sync.Mutex
-	queues map[originKey]Origin
-}
 
 type originKey struct {
 	source string
@@ -38,20 +31,8 @@ func (v View) lookUpOrigin(g *FailureGroup) (queues []string) {
 	return of.members[0].FailedIn(example)
 }
 
-func (c *originCache) put(g *FailureGroup, origin Origin) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.queues == nil || len(c.queues) >= mostOrigins {
-		c.queues = map[originKey]Origin{}
-	}
-	c.queues[originKey{g.Example.Source, g.Cause}] = origin
-}
-
 func (v View) originOf(g *FailureGroup) Origin {
-	c := &v.set.origins
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if origin, known := c.queues[originKey{g.Example.Source, g.Cause}]; known {
+	if origin, known := v.set.origins.Get(originKey{g.Example.Source, g.Cause}); known {
 		return origin
 	}
 	return OriginOf(g, nil)

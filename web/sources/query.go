@@ -70,8 +70,8 @@ func (q *Query) Counting(of *query.Operand) Query {
 }
 
 // request returns q in the form that a scan takes beside q.Filter.
-func (q *Query) request() Request {
-	r := Request{Clock: q.Clock, Under: q.Under, Over: q.Over, PageRequest: query.PageRequest{
+func (q *Query) request() scanRequest {
+	r := scanRequest{Clock: q.Clock, Under: q.Under, Over: q.Over, PageRequest: query.PageRequest{
 		Ascending: q.Ascending, Dialect: q.Dialect, Limit: q.Limit, Budget: q.Budget, IncludeDamaged: q.IncludeDamaged,
 	}}
 	r.OmitNoTime = q.OmitNoTime

@@ -7,11 +7,14 @@
 package sources
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -96,8 +99,11 @@ type Set struct {
 
 	created time.Time
 
-	insights     insightCache
-	origins      originCache
+	// explaining lets one request explain at a time, since each has a sample in memory.
+	explaining chan struct{}
+	insights   *lru.Cache[[sha256.Size]byte, []Insight] // the latest results of Explain
+	// origins were looked up for copies of live traffic, so that no page has to ask the broker.
+	origins      *lru.Cache[originKey, Origin]
 	lastFailures atomic.Pointer[keyedFailures]
 
 	// members is replaced as a whole, in the order in which they were added.
@@ -128,9 +134,11 @@ func New(cfg Config) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Set{Config: cfg, all: all, names: names{now: cfg.Now}, created: time.Now()}
+	s := &Set{Config: cfg, all: all, names: newNames(cfg.Now), created: time.Now()}
 	s.members.Store(&[]*member{})
-	s.insights.slot = make(chan struct{}, 1)
+	s.explaining = make(chan struct{}, 1)
+	s.insights = newCache[[sha256.Size]byte, []Insight](mostCachedInsights)
+	s.origins = newCache[originKey, Origin](mostOrigins)
 	if len(cfg.Sources) == 0 && !cfg.Growing {
 		return nil, errNone
 	}
@@ -163,7 +171,7 @@ func (s *Set) Add(one Source) error {
 		}
 		list = append(list, other)
 	}
-	list = append(list, &member{Source: one, ordinal: s.added, names: names{now: s.Now}})
+	list = append(list, &member{Source: one, ordinal: s.added, names: newNames(s.Now)})
 	s.added++
 	s.members.Store(&list)
 	return nil

@@ -80,17 +80,17 @@ func seqs(ms []archive.Message) (all []uint64) {
 	return all
 }
 
-func limited(n int) Request { return with(Request{}, func(r *Request) { r.Limit = n }) }
+func limited(n int) scanRequest { return with(scanRequest{}, func(r *scanRequest) { r.Limit = n }) }
 
-func below(seq uint64, r Request) Request {
-	return with(r, func(r *Request) { r.Under = Position{seq} })
+func below(seq uint64, r scanRequest) scanRequest {
+	return with(r, func(r *scanRequest) { r.Under = Position{seq} })
 }
 
-func above(seq uint64, r Request) Request {
-	return with(r, func(r *Request) { r.Over, r.Ascending = Position{seq}, true })
+func above(seq uint64, r scanRequest) scanRequest {
+	return with(r, func(r *scanRequest) { r.Over, r.Ascending = Position{seq}, true })
 }
 
-func with(r Request, change func(*Request)) Request {
+func with(r scanRequest, change func(*scanRequest)) scanRequest {
 	change(&r)
 	return r
 }
@@ -100,7 +100,7 @@ func TestFind(t *testing.T) {
 	f.addDamaged()
 	for _, tt := range []struct {
 		name, filter string
-		r            Request
+		r            scanRequest
 		want         string
 		next         Position
 	}{
@@ -109,8 +109,8 @@ func TestFind(t *testing.T) {
 		{"next to a cursor", "", above(4, limited(3)), "[7 6 5]", Position{7}},
 		{"oldest", "", above(0, limited(2)), "[2 1]", Position{2}},
 		{"matches", "tenant = t1", limited(9), "[7 4 1]", nil},
-		{"with the damaged", "tenant = t1", with(limited(9), func(r *Request) { r.IncludeDamaged = true }), "[10 7 4 1]", nil},
-		{"a time", "", with(limited(9), func(r *Request) { r.From, r.To = noon.Add(2*time.Second), noon.Add(4*time.Second) }),
+		{"with the damaged", "tenant = t1", with(limited(9), func(r *scanRequest) { r.IncludeDamaged = true }), "[10 7 4 1]", nil},
+		{"a time", "", with(limited(9), func(r *scanRequest) { r.From, r.To = noon.Add(2*time.Second), noon.Add(4*time.Second) }),
 			"[4 3]", nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -197,19 +197,19 @@ func TestRanges(t *testing.T) {
 	f.addDamaged()
 	for _, tt := range []struct {
 		name, filter string
-		r            Request
+		r            scanRequest
 		most         int
 		first, want  Range // first is the number of the first message, as From
 	}{
-		{"all", "", Request{}, 1000, Range{}, Range{Last: 451, Count: 451}},
-		{"exactly all", "", Request{}, 451, Range{}, Range{Last: 451, Count: 451}},
-		{"the newest", "", Request{}, 7, Range{From: Position{445}}, Range{Last: 451, Count: 7, More: true}},
-		{"matches", "tenant = t1", with(Request{}, func(r *Request) { r.IncludeDamaged = true }), 1000,
+		{"all", "", scanRequest{}, 1000, Range{}, Range{Last: 451, Count: 451}},
+		{"exactly all", "", scanRequest{}, 451, Range{}, Range{Last: 451, Count: 451}},
+		{"the newest", "", scanRequest{}, 7, Range{From: Position{445}}, Range{Last: 451, Count: 7, More: true}},
+		{"matches", "tenant = t1", with(scanRequest{}, func(r *scanRequest) { r.IncludeDamaged = true }), 1000,
 			Range{From: Position{1}}, Range{Last: 448, Count: 150}},
-		{"after", "", above(449, Request{}), 9, Range{From: Position{450}}, Range{Last: 451, Count: 2}},
-		{"between", "", below(7, with(Request{}, func(r *Request) { r.Over = Position{5} })), 9,
+		{"after", "", above(449, scanRequest{}), 9, Range{From: Position{450}}, Range{Last: 451, Count: 2}},
+		{"between", "", below(7, with(scanRequest{}, func(r *scanRequest) { r.Over = Position{5} })), 9,
 			Range{From: Position{6}}, Range{Last: 7, Count: 2}},
-		{"nothing", "absent", Request{}, 9, Range{}, Range{}},
+		{"nothing", "absent", scanRequest{}, 9, Range{}, Range{}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got, err := f.View().LastMatches(t.Context(), asked(filter(t, tt.filter), tt.r), tt.most)
@@ -247,16 +247,16 @@ func TestSummary(t *testing.T) {
 	v := newFixture(t, 30).View()
 	for _, tt := range []struct {
 		name, filter, split string
-		r                   Request
+		r                   scanRequest
 		want                map[int]uint64 // bars by seconds after noon
 		total               string
 	}{
-		{"everything", "", "", Request{}, map[int]uint64{0: 1, 1: 1, 29: 1, -1: 0}, ""},
-		{"matches", "tenant = t1", "", Request{}, map[int]uint64{0: 1, 1: 0, 27: 1, 29: 0}, "10"},
-		{"split", "", "tenant", Request{}, map[int]uint64{0: 1, 29: 1}, ""},
-		{"both", "tenant = t1", "$exchange", Request{}, map[int]uint64{0: 1, 1: 0}, "10"},
+		{"everything", "", "", scanRequest{}, map[int]uint64{0: 1, 1: 1, 29: 1, -1: 0}, ""},
+		{"matches", "tenant = t1", "", scanRequest{}, map[int]uint64{0: 1, 1: 0, 27: 1, 29: 0}, "10"},
+		{"split", "", "tenant", scanRequest{}, map[int]uint64{0: 1, 29: 1}, ""},
+		{"both", "tenant = t1", "$exchange", scanRequest{}, map[int]uint64{0: 1, 1: 0}, "10"},
 		{
-			"a time", "", "", with(Request{}, func(r *Request) { r.From, r.To = noon.Add(10*time.Second), noon.Add(12*time.Second) }),
+			"a time", "", "", with(scanRequest{}, func(r *scanRequest) { r.From, r.To = noon.Add(10*time.Second), noon.Add(12*time.Second) }),
 			map[int]uint64{0: 1, 10: 1, 29: 1}, "2",
 		},
 	} {
@@ -316,7 +316,7 @@ func TestPageThatHoldsAll(t *testing.T) {
 			if !ok {
 				t.Fatalf("%d matches are not all on the page", found.Matched)
 			}
-			slow, err := v.Summary(t.Context(), asked(all, Request{}), nil, time.Minute)
+			slow, err := v.Summary(t.Context(), asked(all, scanRequest{}), nil, time.Minute)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -342,7 +342,7 @@ func TestSummaryIsBoundedInTime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sum, err := v.Summary(t.Context(), asked(filter(t, ""), Request{}), tenant, time.Nanosecond)
+	sum, err := v.Summary(t.Context(), asked(filter(t, ""), scanRequest{}), tenant, time.Nanosecond)
 	if errors.Is(err, budget.ErrBusy) {
 		return // the time was over before it was its turn
 	}
@@ -360,17 +360,17 @@ func TestBusy(t *testing.T) {
 			t.Fatal(err)
 		}
 		v, t1 := f.View(), filter(t, "tenant = t1")
-		if _, err := v.Run(t.Context(), asked(t1, Request{})); !errors.Is(err, budget.ErrBusy) {
+		if _, err := v.Run(t.Context(), asked(t1, scanRequest{})); !errors.Is(err, budget.ErrBusy) {
 			t.Errorf("a page: %v", err)
 		}
-		_, err = v.Summary(t.Context(), asked(t1, Request{}), nil, time.Millisecond)
+		_, err = v.Summary(t.Context(), asked(t1, scanRequest{}), nil, time.Millisecond)
 		if !errors.Is(err, budget.ErrBusy) {
 			t.Errorf("a summary: %v", err)
 		}
 		if _, err := v.CountNames(t.Context()); !errors.Is(err, budget.ErrBusy) {
 			t.Errorf("the names: %v", err)
 		}
-		if _, err := v.Summary(t.Context(), asked(filter(t, ""), Request{}), nil, time.Second); err != nil {
+		if _, err := v.Summary(t.Context(), asked(filter(t, ""), scanRequest{}), nil, time.Second); err != nil {
 			t.Errorf("what reads nothing has to wait: %v", err)
 		}
 		// What has been begun waits for as long as it must.
@@ -386,7 +386,7 @@ func TestBusy(t *testing.T) {
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		if _, err := v.Run(ctx, asked(t1, Request{})); !errors.Is(err, context.Canceled) {
+		if _, err := v.Run(ctx, asked(t1, scanRequest{})); !errors.Is(err, context.Canceled) {
 			t.Errorf("whoever is gone: %v", err)
 		}
 	})
@@ -446,7 +446,7 @@ func TestStatus(t *testing.T) {
 }
 
 // asked returns the query that makes a request.
-func asked(f *query.Filter, r Request) Query {
+func asked(f *query.Filter, r scanRequest) Query {
 	return Query{
 		Filter: f, From: r.From, To: r.To, Dialect: r.Dialect, IncludeDamaged: r.IncludeDamaged,
 		Under: r.Under, Over: r.Over, Ascending: r.Ascending, Limit: r.Limit, Budget: r.Budget,

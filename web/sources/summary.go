@@ -51,7 +51,7 @@ func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit 
 		}
 		defer release()
 	}
-	scan := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To, OmitNoTime: omits}}
+	scan := scanRequest{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To, OmitNoTime: omits}}
 	ended := func(err error) bool { return err != nil && !errors.Is(err, context.DeadlineExceeded) }
 	if ranged || filtered && (f.ByShape() || r.Clock != nil) { // mostly this reads next to nothing
 		n, err := v.count(ctx, f, scan)
@@ -92,7 +92,7 @@ func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit 
 }
 
 // count counts in one source after the other: each of them is read on all cores.
-func (v View) count(ctx context.Context, f *query.Filter, r Request) (sum query.Count, err error) {
+func (v View) count(ctx context.Context, f *query.Filter, r scanRequest) (sum query.Count, err error) {
 	sum.Complete = true
 	for i, snap := range v.snaps {
 		n, err := f.Count(ctx, snap, v.scan(i, r))
@@ -107,13 +107,13 @@ func (v View) count(ctx context.Context, f *query.Filter, r Request) (sum query.
 }
 
 // facet counts the values of an operand in all sources, and has the most frequent ones.
-func (v View) facet(ctx context.Context, f *query.Filter, r Request, split *query.Operand, most int) (query.Facet, error) {
+func (v View) facet(ctx context.Context, f *query.Filter, r scanRequest, split *query.Operand, most int) (query.Facet, error) {
 	return v.parts(f, r).Facet(ctx, split, most)
 }
 
 // histogram is so many bars of all sources over the time of r.
 func (v View) histogram(
-	ctx context.Context, f *query.Filter, r Request, bars int, split *query.Operand,
+	ctx context.Context, f *query.Filter, r scanRequest, bars int, split *query.Operand,
 ) (query.Histogram, error) {
 	return v.parts(f, r).Histogram(ctx, bars+2, split, mostOfTheBars)
 }
@@ -132,7 +132,7 @@ func (v View) Locate(ctx context.Context, q Query, text string, limit time.Durat
 		return nil, err
 	}
 	defer release()
-	within := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
+	within := scanRequest{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
 	found, err := v.parts(f, within).Whereabouts(ctx, text, mostOfTheBars)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil, nil
@@ -143,7 +143,7 @@ func (v View) Locate(ctx context.Context, q Query, text string, limit time.Durat
 // Whole is the summary of a filter without a range whose matches are all on one page, found, which
 // therefore need not be looked for again. ok is false where there is nothing to draw it over.
 func (v View) Whole(found Page) (sum Summary, ok bool) {
-	axis, ok := v.axis(Request{})
+	axis, ok := v.axis(scanRequest{})
 	if !ok || !found.Complete {
 		return Summary{}, false
 	}
@@ -201,7 +201,7 @@ type axis struct {
 
 // axis covers the time range asked for or everything kept. A short range is seen among what
 // surrounds it. ok is false where nothing is kept.
-func (v View) axis(r Request) (_ axis, ok bool) {
+func (v View) axis(r scanRequest) (_ axis, ok bool) {
 	var oldest, newest time.Time
 	replayed := true
 	for i, snap := range v.snaps {

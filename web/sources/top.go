@@ -28,7 +28,7 @@ type rankedMessage struct {
 
 // sorted returns the first matches in an order, or those that follow the cursor.
 func (v View) sorted(
-	ctx context.Context, f *query.Filter, r Request, order query.Order, after *SortCursor,
+	ctx context.Context, f *query.Filter, r scanRequest, order query.Order, after *SortCursor,
 ) (p Page, err error) {
 	release, err := v.set.Queries.Acquire(ctx)
 	if err != nil {

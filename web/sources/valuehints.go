@@ -22,7 +22,7 @@ const (
 // range: a value that occurs outside it is not misspelled.
 func (h *Hinter) sampleValues(ctx context.Context, v View) {
 	values := h.evidence.Values
-	all := Request{PageRequest: query.PageRequest{Dialect: h.query.Dialect, Budget: v.Budget(), Limit: 1}}
+	all := scanRequest{PageRequest: query.PageRequest{Dialect: h.query.Dialect, Budget: v.Budget(), Limit: 1}}
 
 	add := func(probe *query.Filter, limit int) {
 		newest := all

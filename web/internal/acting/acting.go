@@ -77,7 +77,7 @@ func Step(
 			return job, action.ErrNoJob
 		}
 		respond.Pause(ctx)
-		id, err = desk.PlanAll(job.Undo(), r)
+		id, err = desk.Plan(job.Undo(), r)
 	default:
 		r.Asked = form
 		id, err = plan(ctx, desk, req, r, form)

@@ -105,7 +105,7 @@ func planRestore(ctx context.Context, desk *action.Desk, v sources.View, r actio
 	r.Chosen = action.NewChosen(from.Archives()[0]) // for its redaction
 
 	respond.Pause(ctx)
-	return desk.Plan(name, r)
+	return desk.Plan([]action.SourcePart{{Source: name, Chosen: r.Chosen, ID: r.ID}}, r)
 }
 
 // PlanCountsDelivery reports whether planning an action may cost the messages of a view a delivery.

@@ -80,7 +80,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	}
 
 	respond.Pause(ctx) // a plan that this one replaces must first requeue its messages
-	return desk.PlanAll(parts, r)
+	return desk.Plan(parts, r)
 }
 
 // matchingParts returns the matches of the filter, or the messages whose plain numbers are in the fields m. The filter

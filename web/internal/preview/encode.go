@@ -20,12 +20,12 @@ const (
 	digestBytes = 6
 )
 
-// The tab-separated fields of an encoded column. Earlier releases wrote the shared parts as plain text.
+// The tab-separated fields of an encoded column. Saved links have them, so each keeps its position.
 const (
 	encodedPath = iota
 	encodedRank
-	encodedPlainPrefix
-	encodedPlainSuffix
+	_
+	_
 	encodedPrefix
 	encodedSuffix
 	encodedKeepsEnd
@@ -125,10 +125,10 @@ func decode(r Request, texts []string) *Layout {
 		l.add(Column{
 			Path:        fields[encodedPath],
 			Rank:        number(encodedRank),
-			prefix:      l.decodePart(fields[encodedPrefix], fields[encodedPlainPrefix]),
-			suffix:      l.decodePart(fields[encodedSuffix], fields[encodedPlainSuffix]),
+			prefix:      l.decodePart(fields[encodedPrefix]),
+			suffix:      l.decodePart(fields[encodedSuffix]),
 			keepsEnd:    fields[encodedKeepsEnd] != "",
-			lead:        l.decodePart(fields[encodedLead], ""),
+			lead:        l.decodePart(fields[encodedLead]),
 			Required:    strings.Contains(fields[encodedFlags], flagRequired),
 			NarrowOnly:  strings.Contains(fields[encodedFlags], flagNarrowOnly),
 			Filtered:    strings.Contains(fields[encodedFlags], flagFiltered),
@@ -153,11 +153,11 @@ func (l *Layout) encodePart(p sharedPart) string {
 	return strconv.Itoa(p.length) + "." + l.digest([]byte(p.text))
 }
 
-func (l *Layout) decodePart(encoded, plain string) sharedPart {
+func (l *Layout) decodePart(encoded string) sharedPart {
 	number, digest, _ := strings.Cut(encoded, ".")
 	length, err := strconv.Atoi(number)
 	if err != nil || length > maxSharedBody {
-		return newSharedPart(plain)
+		return sharedPart{}
 	}
 
 	return sharedPart{length: length, encoded: encoded, matches: func(b []byte) bool { return l.digest(b) == digest }}

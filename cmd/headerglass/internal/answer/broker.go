@@ -62,6 +62,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 		defer func() { r.Skipped(skipped.Notes(cfg.Queue)) }()
 	} else if r.Needs != nil && !r.Follow {
 		b.limit = r.Needs()
+		cfg.Wanted = b.wanted
 	}
 	cfg.ExitOnError = true
 	cfg.Snapshot = !r.Follow
@@ -168,9 +169,8 @@ func (b *batcher) finish() {
 	b.stop()
 }
 
-// Wanted tells the broker how many more messages are needed, and how many it has delivered beyond the limit.
-// The broker finds this method by a type assertion: see capability.LimitedReader.
-func (b *batcher) Wanted() (more, passed int) {
+// wanted tells the broker how many more messages are needed, and how many it has delivered beyond the limit.
+func (b *batcher) wanted() (more, passed int) {
 	if b.limit == 0 {
 		return math.MaxInt, 0
 	}

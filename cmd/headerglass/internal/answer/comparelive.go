@@ -47,7 +47,7 @@ func (l *LiveComparison) explain(ctx context.Context, a *Answer) error {
 
 	baselines := l.copy(ctx, l.queuesOf(a.groups))
 	if len(baselines) == 0 {
-		return sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches)
+		return sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches, nil, sources.View{})
 	}
 
 	var list []sources.Source
@@ -65,7 +65,7 @@ func (l *LiveComparison) explain(ctx context.Context, a *Answer) error {
 	if healthy.View().Kept() > 0 && l.readAgain(ctx, &reread) {
 		later = reread.batches
 	}
-	if err := sources.ExplainBatchesBesideLive(ctx, a.Query, a.groups, a.replay.batches, later, healthy.View()); err != nil {
+	if err := sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches, later, healthy.View()); err != nil {
 		return err
 	}
 

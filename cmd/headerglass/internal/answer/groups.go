@@ -71,7 +71,7 @@ func (a *Answer) FinishBatches(ctx context.Context) error {
 	if err == nil && a.Live != nil {
 		a.Unexplained = a.Live.explain(ctx, a)
 	} else if err == nil {
-		a.Unexplained = sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches)
+		a.Unexplained = sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches, nil, sources.View{})
 	}
 	return err
 }

@@ -103,13 +103,13 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		err = cmp.Or(err, a.addValue(string(v.Text), v.Type, v.Cut, v.Count))
 	}
 	for _, g := range got.Groups {
-		if a.By != nil && len(g.Reason) > 0 {
-			return sources.Coverage{}, fmt.Errorf("the explorer at %s is too old for --by", s.URL.Redacted())
+		if byCause := g.Cause != ""; byCause != (a.By == nil) { // it has not answered this question
+			return sources.Coverage{}, s.notAnExplorer()
 		}
 		a.groups = append(a.groups, g.local(a.By != nil))
 	}
 	if a.Failures && !got.Explained {
-		a.Unexplained = errors.New("the explorer ran out of time, or is too old")
+		a.Unexplained = errors.New("the explorer ran out of time")
 	}
 	return got.Coverage.local(), err
 }
@@ -117,7 +117,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 // withHintParameters adds what the explorer needs only for its hints. The columns are read here, and may be more than the
 // explorer accepts, so those that do not fit are left out.
 func withHintParameters(parameters url.Values, q *sources.Query) url.Values {
-	const mostColumns = 16 // released explorers refuse more, so this cannot follow their limit upward
+	const mostColumns = 16 // an explorer refuses more
 
 	with := url.Values{}
 	maps.Copy(with, parameters)

@@ -23,6 +23,8 @@ func (p *picker) in(vhost string) (broker.Config, error) {
 	return cfg, nil
 }
 
+func (p *picker) Management(ctx context.Context) error { return p.lister.Management(ctx) }
+
 func (p *picker) Lister(vhost string) (web.QueueLister, error) {
 	cfg, err := p.in(vhost)
 	if err != nil {

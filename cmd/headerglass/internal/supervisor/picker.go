@@ -14,24 +14,21 @@ import (
 	"github.com/headerglass/headerglass/web/broker"
 )
 
-// ListQueues makes the page list the queues of the broker and virtual host of base, if that names or seeks a
-// management API. With pick set, the page may also open queues as sources. Call it before Start.
-func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, pick bool) error {
-	return s.listQueues(page, base, pick, false)
+// Picking says what the page may open as sources.
+type Picking struct {
+	Allowed bool
+	// EveryVHost extends that to each virtual host that the broker's user may read.
+	EveryVHost bool
+	// WhileShown keeps such a source reading while a page shows it, and for the Hold of its broker.Config after that.
+	// Without it, Hold counts from the opening.
+	WhileShown bool
 }
-
-// PickAnywhere is ListQueues with pick set, for every virtual host that the broker's user may read.
-func (s *Supervisor) PickAnywhere(page *web.Config, base broker.Config) error {
-	return s.listQueues(page, base, true, mayHaveManagement(&base))
-}
-
-// ReadWhileShown keeps a source that is opened from the page reading while a page shows it, and for the Hold of its
-// broker.Config after that. Without it, Hold counts from the opening. Call it before ListQueues or PickAnywhere.
-func (s *Supervisor) ReadWhileShown() { s.whileShown = true }
 
 func mayHaveManagement(cfg *broker.Config) bool { return cfg.ManagementURL != "" || cfg.SeekManagement }
 
-func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, everyVHost bool) error {
+// ListQueues makes the page list the queues of the broker and virtual host of base, if that names or seeks a
+// management API. Call it before Start.
+func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, picking Picking) error {
 	base.Hosts = &s.hosts
 	lister, err := broker.NewLister(base)
 	if err != nil {
@@ -43,16 +40,16 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 	}
 	s.listed = &listed
 	page.BrokerHost = strings.Join(listed.Nodes, ", ")
-	page.Queues = lister.List
-	page.Queue = lister.Queue
-	p := &picker{supervisor: s, base: base, everyVHost: everyVHost, shared: broker.NewSharedConnection()}
+	page.Queues = lister
+	p := &picker{
+		supervisor: s, base: base, lister: lister, shared: broker.NewSharedConnection(),
+		everyVHost: picking.EveryVHost && mayHaveManagement(&base), whileShown: picking.WhileShown,
+	}
 	if mayHaveManagement(&base) {
 		page.Overview = p
-		page.Management = lister.Management
 	}
-	if pick {
+	if picking.Allowed {
 		page.Pick = p
-		page.Preflight = p.preflight
 		page.Growing = true
 	}
 	return nil
@@ -62,7 +59,9 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 type picker struct {
 	supervisor *Supervisor
 	base       broker.Config
+	lister     *broker.Lister // of the virtual host of base
 	everyVHost bool
+	whileShown bool
 	shared     *broker.SharedConnection // of Read all
 
 	permissions queueCache[bool]
@@ -82,7 +81,7 @@ func (p *picker) Rules() web.PickRules {
 	return web.PickRules{
 		Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold,
 		Most: mostPicked + len(p.searched), Replaces: strings.Join(p.toReplace(), ", "), Follows: !p.base.HoldsAlone,
-		WhileShown: p.supervisor.whileShown, Searched: slices.Clone(p.searched),
+		WhileShown: p.whileShown, Searched: slices.Clone(p.searched),
 	}
 }
 
@@ -125,7 +124,7 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 }
 
 // preflight runs the check that Open's source would run, and opens nothing.
-func (p *picker) preflight(ctx context.Context, l web.Look) (source.Preflight, error) {
+func (p *picker) Preflight(ctx context.Context, l web.Look) (source.Preflight, error) {
 	cfg, err := p.config(l)
 	if err != nil {
 		return source.Preflight{}, err
@@ -153,7 +152,7 @@ func (p *picker) Open(l web.Look) (string, error) {
 	if len(p.opened) >= mostPicked && len(unused) == 0 {
 		return "", fmt.Errorf("%d queues are open from this page, which is the limit; close one first", mostPicked)
 	}
-	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, whileShown: p.supervisor.whileShown, rule: rule})
+	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, whileShown: p.whileShown, rule: rule})
 	if err != nil {
 		return "", err
 	}

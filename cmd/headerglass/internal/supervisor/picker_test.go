@@ -19,7 +19,7 @@ func TestCopyingAnExchangeAgainLeadsToItsCopy(t *testing.T) {
 	s.running = &run{ctx: t.Context(), fail: func() {}, set: set}
 
 	var page web.Config
-	must(t, s.ListQueues(&page, broker.Config{URL: endpoint(t, "").URL()}, true))
+	must(t, s.ListQueues(&page, broker.Config{URL: endpoint(t, "").URL()}, Picking{Allowed: true}))
 	for range 2 {
 		if name, err := page.Pick.Open(web.Look{Exchange: "shop", Key: "#"}); name != "shop" || err != nil {
 			t.Fatalf("got the source %q and the error %v, want shop", name, err)

@@ -25,7 +25,7 @@ func TestOnlyUnwatchedSourcesAreReplaced(t *testing.T) {
 	s.running = &run{ctx: t.Context(), fail: func() {}, set: set}
 
 	var page web.Config
-	must(t, s.ListQueues(&page, broker.Config{URL: server.URL()}, true))
+	must(t, s.ListQueues(&page, broker.Config{URL: server.URL()}, Picking{Allowed: true}))
 	open := func(queues, want string) {
 		t.Helper()
 		for queue := range strings.FieldsSeq(queues) {

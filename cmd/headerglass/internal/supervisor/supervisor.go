@@ -89,8 +89,6 @@ type Supervisor struct {
 	starting sync.Mutex
 	listed   *history.Origin // the broker and virtual host whose queues the page lists
 
-	whileShown bool // see ReadWhileShown
-
 	mu      sync.Mutex
 	members []*member
 	running *run // nil before Run

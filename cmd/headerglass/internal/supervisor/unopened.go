@@ -203,7 +203,7 @@ func (p *picker) startOnce(q *source.DeadLetterQueue) error {
 	}
 	if cfg.Mode == source.Stream { // it has no end
 		spec.For = cfg.Hold
-		spec.whileShown = p.supervisor.whileShown
+		spec.whileShown = p.whileShown
 	}
 
 	p.mu.Lock()

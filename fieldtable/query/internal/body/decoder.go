@@ -3,6 +3,7 @@ package body
 
 import (
 	"bytes"
+	"cmp"
 	"mime"
 	"strings"
 	"unicode/utf8"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Decoder reads one body after another, and reuses its buffers. The zero value is ready.
@@ -109,12 +111,18 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 		d.undecompressed = nil
 	}
 
-	if from := d.encodingOf(text.Bytes); from != nil {
-		converted, err := from.NewDecoder().Bytes(text.Bytes)
-		text = Text{converted, text.Whole && err == nil}
+	return append(texts, asUTF8(text, d.declared.charset)), opaque
+}
+
+// asUTF8 converts from a charset, which may be nil, unless a byte order mark names another.
+func asUTF8(text Text, charset encoding.Encoding) Text {
+	const lowestStartOfMark = 0xef
+	if charset == nil && (len(text.Bytes) == 0 || text.Bytes[0] < lowestStartOfMark) {
+		return text // most bodies, which a conversion would only copy
 	}
-	text.Bytes = bytes.TrimPrefix(text.Bytes, []byte("\ufeff"))
-	return append(texts, text), opaque
+
+	converted, _, err := transform.Bytes(unicode.BOMOverride(cmp.Or(charset, encoding.Nop).NewDecoder()), text.Bytes)
+	return Text{converted, text.Whole && err == nil}
 }
 
 // declaration caches what a pair of properties declares.
@@ -123,17 +131,6 @@ type declaration struct {
 	charset                      encoding.Encoding
 	codings                      codings
 	compressedType               bool
-}
-
-// encodingOf returns the character encoding of text, or nil for UTF-8 and for none that is known.
-func (d *Decoder) encodingOf(text []byte) encoding.Encoding {
-	switch {
-	case bytes.HasPrefix(text, []byte("\xff\xfe")), bytes.HasPrefix(text, []byte("\xfe\xff")):
-		return unicode.UTF16(unicode.BigEndian, unicode.ExpectBOM)
-	case bytes.HasPrefix(text, []byte("\ufeff")):
-		return nil
-	}
-	return d.declared.charset
 }
 
 // declaredCharset reads the charset parameter of the content type, or else the content encoding, where Spring and

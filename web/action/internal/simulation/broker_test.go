@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"iter"
 	"math"
 	"math/rand/v2"
@@ -15,7 +16,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
-	"github.com/headerglass/headerglass/web/internal/capability"
+	"github.com/headerglass/headerglass/web/internal/ackproof"
+	"github.com/headerglass/headerglass/web/internal/routing"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
@@ -157,11 +159,30 @@ func (c *modelConnection) endChannels() {
 	}
 }
 
-func (*modelConnection) Location() (string, string)                   { return "model:5672", "/" }
-func (*modelConnection) User(context.Context) (string, bool)          { return "guest", false }
-func (*modelConnection) Cluster(context.Context) (string, error)      { return "model", nil }
-func (*modelConnection) Exists(context.Context, string) (bool, error) { return false, nil }
-func (*modelConnection) Close()                                       {}
+func (*modelConnection) Location() (string, string)              { return "model:5672", "/" }
+func (*modelConnection) User(context.Context) (string, bool)     { return "guest", false }
+func (*modelConnection) Cluster(context.Context) (string, error) { return "model", nil }
+func (*modelConnection) Close()                                  {}
+
+func (*modelConnection) Accepts(source.Risk) bool                             { return false }
+func (*modelConnection) ShareConnections(map[any]io.Closer)                   {}
+func (*modelConnection) PrepareToHold(context.Context, string)                {}
+func (*modelConnection) PrepareToSend(context.Context)                        {}
+func (*modelConnection) MayPublish(context.Context, string, string) bool      { return false }
+func (*modelConnection) DelaysRetries(context.Context, string) routing.Answer { return routing.No }
+func (*modelConnection) Routing(context.Context) *routing.Model               { return routing.New(routing.Facts{}) }
+func (*modelConnection) FreshRouting(context.Context) *routing.Model {
+	return routing.New(routing.Facts{})
+}
+
+func (*modelConnection) AckStatistics(context.Context, string) (ackproof.Statistics, bool) {
+	return ackproof.Statistics{}, false
+}
+
+func (*modelConnection) DepthDuring(_ context.Context, _ string, work func()) (action.Depth, error) {
+	work()
+	return action.Depth{}, nil
+}
 
 func (*modelConnection) Bound(context.Context, string, string) []string { return nil }
 
@@ -221,11 +242,16 @@ func parseMessage(body []byte) message {
 
 type modelHeld struct {
 	settler
-	capability.BlockRequeuer
+	set    *unacked.Set
 	status source.Status
 }
 
 func (h modelHeld) Status() source.Status { return h.status }
+func (h modelHeld) KeepFrom(tag uint64)   { h.set.KeepFrom(tag) }
+func (h modelHeld) Requeued() int         { return h.set.Requeued() }
+func (modelHeld) Warnings() []string      { return nil }
+
+func (modelHeld) ReadArrivals(context.Context, action.Writer) (bool, error) { return false, nil }
 
 // Hold spreads the deliveries over blocks or channels, and over subscriptions, of random sizes.
 func (c *modelConnection) Hold(ctx context.Context, _ string, w action.Writer, use func(context.Context, action.Held) error) error {

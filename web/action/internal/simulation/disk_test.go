@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
@@ -160,10 +159,3 @@ func (f file) ReadAt(b []byte, offset int64) (int, error) {
 }
 
 func (file) Close() error { return nil }
-
-// journalOn, embedded in an action's broker, puts the action's journal on a simulated disk.
-type journalOn struct{ disk disk }
-
-var _ capability.SimulatedDisk = journalOn{}
-
-func (j journalOn) JournalDisk() durable.FS { return j.disk }

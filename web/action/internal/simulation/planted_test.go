@@ -20,7 +20,7 @@ func TestPlantedBugs(t *testing.T) {
 		{"limit forgotten after a kill", "limit.go", "b.used += done", ""},
 		{"all to the first origin", "queueplan.go", "t := p.byQueue[out.queue]", "var t *target\nfor _, t = range p.targets {\n}"},
 		{"copies sent by the next run", "copies.go", "c.ledger.readBackTo(failed)", ""},
-		{"stale bindings trusted", "originalexchange.go", "b.FreshRouting(ctx)", "l.model(ctx)\n_ = b"},
+		{"stale bindings trusted", "originalexchange.go", "l.broker.FreshRouting(ctx)", "l.model(ctx)"},
 		{"an explorer hides an unbinding", "originalexchange.go", "alone && (!copied || r.copied)", "alone && (!copied || !r.copied)"},
 		{"room promised twice", "targets.go", "promised.add(p.VHost, t)", ""},
 		{"last deliveries not journaled", "lastdeliveries.go", "count < l.limit", "count <= l.limit"},

@@ -25,7 +25,6 @@ type world interface {
 // connection is an action's access to the world.
 type connection interface {
 	action.Broker
-	action.Inspector
 	// suffer breaks it in the way of a fault.
 	suffer(fault)
 }
@@ -82,7 +81,6 @@ func (p *process) write() error {
 // counting makes each publish an operation.
 type counting struct {
 	connection
-	journalOn
 	p *process
 }
 
@@ -209,7 +207,8 @@ func (s *simulation) act(ctx context.Context, st step) *outcome {
 		}
 	}
 	r := action.Request{Verb: st.verb, Queue: dlq, Journal: "journal", Limit: st.limit, DryRun: st.dryRun}
-	r.Broker = counting{conn, journalOn{disk{s.root, p}}, p}
+	r.Broker = counting{conn, p}
+	r.Disk = disk{s.root, p}
 	switch {
 	case st.verb == action.Restore:
 		r.ID = s.actions[len(s.actions)-1-st.first].id

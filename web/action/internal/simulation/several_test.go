@@ -86,7 +86,8 @@ func newWiredSimulation(seed uint64) *wiredSimulation {
 
 func (s *wiredSimulation) request(verb action.Verb, p *process) action.Request {
 	r := action.Request{Verb: verb, Journal: "journal", User: "first", TrialWait: 2 * time.Second}
-	r.Broker = wiredConnection{&modelConnection{p: p}, journalOn{disk{s.root, p}}, s.wiredBroker}
+	r.Broker = wiredConnection{&modelConnection{p: p}, s.wiredBroker}
+	r.Disk = disk{s.root, p}
 	r.Confirm = func(context.Context, *action.Plan) error { return nil }
 	return r
 }
@@ -146,7 +147,7 @@ func (s *wiredSimulation) atDesk(ctx context.Context, r action.Request) (result 
 	for _, queue := range s.queues {
 		parts = append(parts, action.SourcePart{Source: queue})
 	}
-	id, err := desk.PlanAll(parts, r)
+	id, err := desk.Plan(parts, r)
 	if err != nil {
 		return result, err
 	}
@@ -156,7 +157,7 @@ func (s *wiredSimulation) atDesk(ctx context.Context, r action.Request) (result 
 	for job.Stage == action.Planned {
 		colleague := r
 		colleague.User = "second"
-		if _, err := desk.Plan(s.queues[1], colleague); !errors.Is(err, action.ErrBusy) || desk.Confirm(id, "second", 0) == nil {
+		if _, err := desk.Plan([]action.SourcePart{{Source: s.queues[1]}}, colleague); !errors.Is(err, action.ErrBusy) || desk.Confirm(id, "second", 0) == nil {
 			return result, errDesk
 		}
 		if err := desk.Confirm(id, r.User, 0); err != nil {

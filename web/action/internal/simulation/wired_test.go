@@ -111,7 +111,6 @@ func (b *wiredBroker) deliver(queue string, f failure) {
 // wiredConnection takes what does not depend on the wiring from the model of one queue.
 type wiredConnection struct {
 	*modelConnection
-	journalOn
 	b *wiredBroker
 }
 
@@ -194,14 +193,10 @@ func (c wiredConnection) Hold(ctx context.Context, queue string, w action.Writer
 		h.status.Preflight.Findings = []source.Finding{{Risk: source.RiskRedeliveryCount, Known: true}}
 	}
 
-	hooks, _ := w.(interface {
-		Reading(source.Status)
-		ReadingEnded() error
-	})
-	hooks.Reading(h.status)
+	w.Reading(h.status)
 	_, err := h.ReadArrivals(ctx, w)
 	h.status.Stored = uint64(len(h.letters))
-	err = cmp.Or(err, hooks.ReadingEnded(), c.alive())
+	err = cmp.Or(err, w.ReadingEnded(), c.alive())
 
 	// No program can save a message on its last delivery from a kill while it is still reading.
 	defer h.requeue(!c.p.dead)
@@ -219,6 +214,9 @@ type wiredHeld struct {
 	acked   map[uint64]bool
 }
 
+func (*wiredHeld) Warnings() []string      { return nil }
+func (*wiredHeld) KeepFrom(uint64)         {}
+func (*wiredHeld) Requeued() int           { return 0 }
 func (h *wiredHeld) Status() source.Status { return h.status }
 func (h *wiredHeld) Sync() error           { return h.c.alive() }
 

@@ -3,7 +3,6 @@ package simulation
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"runtime"
 	"runtime/debug"
@@ -16,7 +15,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
-	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // simReader is a way to open the queue.
@@ -108,18 +106,6 @@ func (s *simulation) wait(d time.Duration) {
 	}
 }
 
-// networkHandler connects a Consumer to the model.
-type networkHandler struct {
-	slog.Handler
-	s *simulation
-}
-
-var _ capability.SimulatedNetwork = networkHandler{}
-
-func (h networkHandler) Network() capability.Network {
-	return capability.Network{Dial: h.s.broker.dial, Management: h.s.broker, Random: h.s.jitter}
-}
-
 func (s *simulation) open() {
 	s.archive = archive.New(archive.Config{})
 	cfg := broker.Config{
@@ -134,7 +120,7 @@ func (s *simulation) open() {
 	if !s.broker.NoAPI {
 		cfg.ManagementURL = "http://127.0.0.1:1"
 	}
-	cfg.Logger = slog.New(networkHandler{slog.DiscardHandler, s})
+	cfg.Network = &broker.Network{Dial: s.broker.dial, Management: s.broker, Random: s.jitter}
 	reader, err := broker.New(cfg)
 	must(s.t, err)
 

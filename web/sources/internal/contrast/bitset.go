@@ -1,45 +1,27 @@
 package contrast
 
-import "math/bits"
+import bits "github.com/bits-and-blooms/bitset"
 
-// bitset is a set of the rows of one table.
-type bitset []uint64
+// bitset is a set of the rows of one table, with its sizes as the statistics need them.
+type bitset struct{ rows *bits.BitSet }
 
-func newBitset(rows int) bitset { return make(bitset, (rows+63)/64) }
+// #nosec G115 -- rows are not negative
+func newBitset(rows int) bitset { return bitset{bits.New(uint(rows))} }
 
-func (b bitset) add(row int) { b[row/64] |= 1 << (row % 64) }
+func (b bitset) add(row int)      { b.rows.Set(uint(row)) }         // #nosec G115 -- likewise
+func (b bitset) has(row int) bool { return b.rows.Test(uint(row)) } // #nosec G115 -- likewise
 
-func (b bitset) has(row int) bool { return b[row/64]&(1<<(row%64)) != 0 }
+func (b bitset) and(other bitset) bitset     { return bitset{b.rows.Intersection(other.rows)} }
+func (b bitset) without(other bitset) bitset { return bitset{b.rows.Difference(other.rows)} }
 
-func (b bitset) and(other bitset) bitset {
-	both := make(bitset, len(b))
-	for i := range b {
-		both[i] = b[i] & other[i]
-	}
-	return both
-}
+func (b bitset) count() float64 { return float64(b.rows.Count()) }
 
-func (b bitset) without(other bitset) bitset {
-	rest := make(bitset, len(b))
-	for i := range b {
-		rest[i] = b[i] &^ other[i]
-	}
-	return rest
-}
-
-func (b bitset) count() float64 { return b.countIn(b) }
-
-// countIn returns the size of the intersection, as the statistics need it.
+// countIn returns the size of the intersection.
 func (b bitset) countIn(other bitset) float64 {
-	n := 0
-	for i := range b {
-		n += bits.OnesCount64(b[i] & other[i])
-	}
-	return float64(n)
+	return float64(b.rows.IntersectionCardinality(other.rows))
 }
 
 // overlap returns the size of the intersection over that of the union.
 func (b bitset) overlap(other bitset) float64 {
-	both := b.countIn(other)
-	return both / max(1, b.count()+other.count()-both)
+	return b.countIn(other) / float64(max(1, b.rows.UnionCardinality(other.rows)))
 }

@@ -62,7 +62,7 @@ func (c *comparison) separateOnce() (bitset, []Finding) {
 		return pair.rows, c.findings(pair)
 	}
 	if ranked == nil {
-		return nil, nil
+		return bitset{}, nil
 	}
 
 	// A body that is large because of one text is explained by that text.
