@@ -15,6 +15,8 @@ import (
 
 // BenchmarkPageOfSeveral is the list of one source and of 64 with as many messages together, 50
 // times. sources-x is how many times as long it takes of 64.
+//
+// On 2 cores of an AMD EPYC, a page of 64 takes 5.3 ms, and sources-x is 2.8.
 func BenchmarkPageOfSeveral(b *testing.B) {
 	ofOne := map[string]float64{}
 	const messages = 1_000_000

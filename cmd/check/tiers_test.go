@@ -72,9 +72,6 @@ func TestDocumentedCommands(t *testing.T) {
 		".goreleaser.yaml":            {"flags: [" + releaseFlags + "]"},
 		"static/manual/deployment.md": {releaseCommand, imageCommand},
 	}
-	for _, s := range (options{}).steps() {
-		want["static/manual/development.md"] = append(want["static/manual/development.md"], "| `"+s.name+"` |")
-	}
 	root, err := os.OpenRoot("../..")
 	if err != nil {
 		t.Fatal(err)

@@ -36,6 +36,9 @@ func (q *benchQueues) brokerCPU(b *testing.B) time.Duration {
 }
 
 // BenchmarkScattered compares the broker's processor time for moving a random fifth of a queue with that of a dry run.
+//
+// On 2 cores of an AMD EPYC, with -bench 'Scattered/classic$' -benchtime 2x, the broker needs 22 s for 100,000
+// messages, 3.4 times as much as for the dry run.
 func BenchmarkScattered(b *testing.B) {
 	const n = 100_000
 	q := startBenchQueues(b, rabbittest.Options{})

@@ -36,7 +36,10 @@ func read(t *testing.T, name string) string {
 
 // documents returns the paths of the manual's pages, the READMEs and CONTRIBUTING.md.
 func documents() []string {
-	paths := []string{repository + "/README.md", repository + "/web/README.md", repository + "/fieldtable/README.md", contributing}
+	paths := []string{contributing}
+	for _, dir := range []string{".", "web", "web/broker", "fieldtable", "fieldtable/query", "static"} {
+		paths = append(paths, filepath.Join(repository, dir, "README.md"))
+	}
 	for _, name := range manual.Names() {
 		paths = append(paths, filepath.Join(manualDir, name+".md"))
 	}
@@ -147,9 +150,12 @@ func TestManual_EveryPageAndPackageIsListed(t *testing.T) {
 	}
 	for _, path := range strings.Fields(string(packages)) {
 		dir := strings.TrimPrefix(path, "github.com/headerglass/headerglass/")
-		top, _, _ := strings.Cut(dir, "/")
-		if !strings.Contains(read(t, filepath.Join(repository, top, "README.md")), "| `"+dir+"` |") {
-			t.Errorf("%s/README.md does not list %s", top, dir)
+		page := manualDir + "/architecture.md"
+		if strings.HasPrefix(dir, "web") {
+			page = repository + "/web/README.md"
+		}
+		if !strings.Contains(read(t, page), "| `"+dir+"` |") {
+			t.Errorf("%s does not list %s", page, dir)
 		}
 	}
 }

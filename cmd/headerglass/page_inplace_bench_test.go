@@ -34,6 +34,8 @@ const timePaints = `{
 // BenchmarkTick times a tick in the sidebar until its list is painted, in turns with a load of the same URL.
 //
 //	go test -run '^$' -bench Tick -benchtime 20x ./cmd/headerglass
+//
+// On 2 cores of an AMD EPYC, a tick takes 1.0 times as long as the load.
 func BenchmarkTick(b *testing.B) {
 	site, end := startPicking(b, "demo", "--single", "--rate", "0", "--messages", "3000")
 	defer end()

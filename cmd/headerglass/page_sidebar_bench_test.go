@@ -42,6 +42,9 @@ func BenchmarkSidebar(b *testing.B) {
 
 // BenchmarkBodySection times the sidebar's section Body on 200,000 JSON bodies of 1 KiB, in turns with release 20fe613, which
 // it builds. That has no such section, so it shows the same page without one, and a field without the object around it.
+//
+// On 2 cores of an AMD EPYC, the open section makes a page take 1.1 to 1.3 times as long. A field's values take about
+// 40 ms once it has an index.
 func BenchmarkBodySection(b *testing.B) {
 	dir := buildNowAndThen(b, "20fe613")
 	now, pid := serveBodies(b, filepath.Join(dir, "now"))

@@ -12,6 +12,16 @@ import (
 
 // TestWorkersEveryWayOfStarting is TestNodeCompatEveryWayOfStarting with RabbitMQ's own interval of statistics, and with
 // a Symfony worker that has no retries. Each job that is marked is one that it never handles.
+//
+// Of 10 waiting jobs, none is lost if the management API shows that the worker polls. Without the API, or if the worker
+// is stopped and has left no sign, the first is. This is what a read with consent costs Symfony Messenger 5.4, with 11
+// waiting jobs of which one always fails, in a queue with a dead-letter exchange:
+//
+//	retries   read   good jobs handled   attempts of the failing job   dead letters
+//	three     no     10                  4                             4
+//	three     yes    10                  3                             14
+//	none      no     10                  1                             1
+//	none      yes    0                   0                             11
 func TestWorkersEveryWayOfStarting(t *testing.T) {
 	lazy := rabbittest.NewLazy(rabbittest.Options{Config: rabbittest.DefaultStatistics})
 	t.Cleanup(lazy.Stop)

@@ -189,5 +189,5 @@
 //
 // # Files
 //
-// A file's prefix names its job. static/manual/architecture.md lists the jobs.
+// A file's prefix names its job. README.md lists the jobs.
 package query

@@ -110,6 +110,8 @@ func TestFoldedForms_IncludeLowerCase(t *testing.T) {
 }
 
 // BenchmarkSearchWords searches 20,000 messages for words that none of them has. The ASCII word is the peer of the others.
+//
+// They take up to 1.5 times as long.
 func BenchmarkSearchWords(b *testing.B) {
 	for _, language := range []struct{ name, sentence string }{
 		{"English", "The parcel was left with a neighbour, and the customer has asked for a refund. "},

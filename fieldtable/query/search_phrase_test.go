@@ -59,6 +59,8 @@ func TestInLongText_ReadsNumberedEscapesBesideItsLandmark(t *testing.T) {
 
 // BenchmarkSearchFrequentBytes searches bodies of 64 KiB for texts that none of them has, but whose pieces all of them
 // have. The peer is a word.
+//
+// A time, a date or a number takes up to 1.8 times as long. Single digits and punctuation take up to 4.7 times as long.
 func BenchmarkSearchFrequentBytes(b *testing.B) {
 	r := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- seeded on purpose
 	a := archive.New(archive.Config{BodyLimit: 1 << 17})

@@ -7,7 +7,22 @@
 //
 // # Files by job
 //
-// A file's prefix names its job. static/manual/architecture.md lists the jobs.
+// A file's prefix names its job. README.md lists the jobs.
+//
+// # Goroutines
+//
+//   - Consumer.Run connects, checks that reading is safe, subscribes, and reads the waiting messages. A queue's
+//     temporary queue has a second one. Both hold delivered.storing while they write to the archive.
+//   - The connection's reader, which amqp091-go starts, runs the [wire.Tap]. Without a history it owns the archive's
+//     writer.
+//   - recorder.run owns that writer and the write-ahead log if there is a history. The loop that History.keep starts
+//     writes the segment files, and History.keepIndexed builds and merges the index files.
+//   - settle sends acknowledgements, as in a drain.
+//   - session.observe polls the queue's message count, and requests the next batch of a long queue.
+//   - follower.watchStatistics asks the management API for the queue's statistics.
+//   - The worker of leftover.Remover unbinds and deletes a temporary queue whose node has died.
+//
+// The Parquet writer, the watches and each websocket read the archive, each with a cursor of its own.
 //
 // # The order of locks
 //

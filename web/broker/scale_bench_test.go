@@ -200,6 +200,9 @@ func BenchmarkScale(b *testing.B) {
 // The largest takes 7 GB.
 //
 //	go test -run '^$' -bench Growth -benchtime 10x ./web/broker
+//
+// On 2 cores of an AMD EPYC, a count by an indexed header over ten million messages takes 2.7 ms, 3.5 times as long as
+// over one million.
 func BenchmarkGrowth(b *testing.B) {
 	for _, messages := range []int{10_000, 100_000, 1_000_000, 10_000_000} {
 		b.Run(fmt.Sprint(messages), func(b *testing.B) {

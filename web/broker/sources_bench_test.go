@@ -21,6 +21,8 @@ import (
 // a message where there are 64.
 //
 //	go test -run '^$' -bench Sources -benchtime 3x ./web/broker
+//
+// On 2 cores of an AMD EPYC, sources-x is 1.1.
 func BenchmarkSources(b *testing.B) {
 	var spent [2]time.Duration
 	var read [2]uint64

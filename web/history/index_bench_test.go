@@ -11,6 +11,8 @@ import (
 
 // BenchmarkIndex measures what an index costs: the rate of writing with it over that without, and its size and
 // time for the demo's messages, without and with their bodies.
+//
+// On 2 cores of an AMD EPYC, a message costs 21 µs and 21 bytes, or 24 µs and 27 bytes with its body.
 func BenchmarkIndex(b *testing.B) {
 	rates := map[bool]float64{}
 	for b.Loop() {

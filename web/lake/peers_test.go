@@ -191,6 +191,8 @@ print(n, best * 1e3)
 
 // BenchmarkLake writes a million messages of the demo and counts those of one tenant, in DuckDB and
 // in the archive, where the second time columns answer: the best of some runs in ms.
+//
+// On one core of an AMD EPYC, writing them takes 15 s.
 func BenchmarkLake(b *testing.B) {
 	a := demoOf(1_000_000, 1<<30, -1)
 	name := filepath.Join(b.TempDir(), "million.parquet")
