@@ -69,9 +69,11 @@ async function showMessage(url, returns = false) {
   loading = new AbortController();
   const { signal } = loading;
   const answer = await fetchMessage(url, signal);
-  if (signal.aborted || !answer) return;
+  if (signal.aborted) return;
 
   loading = null;
+  if (!answer) return;
+
   if (pane.scrollTop !== placedTop) readingTop = scrolledIn();
   if (answer.trouble) return askWithList(url, answer.trouble);
 

@@ -214,8 +214,8 @@ func TestARowThatComesAfterItsMessageIsMarked(t *testing.T) {
 	seq := p.openFirstRow()
 	p.reads("#pill:not([hidden])", "new")
 	// As the arrow to a newer message does.
-	p.runScript(fmt.Sprintf(`{ const link = document.createElement("a"); link.dataset.inPlace = "/m/%d";
-		document.querySelector("#inspector").append(link); link.click() }`, seq+1))
+	p.runScript(fmt.Sprintf(`(() => { const link = document.createElement("a"); link.dataset.inPlace = "/m/%d";
+		document.querySelector("#inspector").append(link); link.click() })()`, seq+1))
 	p.showsMessage(seq+1, "headers")
 
 	p.hitAmong("#pill button", "Show")

@@ -228,7 +228,8 @@ func TestLinks(t *testing.T) {
 	if got := two.DropColumn("a"); got != "/?cols=b" {
 		t.Errorf("drop: %s", got)
 	}
-	if two.AddColumns()("c"); len(two.State.Columns) != 2 {
+	two.AddColumns()("c")
+	if len(two.State.Columns) != 2 {
 		t.Error("a link changes the page it is on")
 	}
 }

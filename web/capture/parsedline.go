@@ -54,7 +54,7 @@ func (p *lineParser) parse(text []byte, long longBodies) parsedLine {
 	return checkExport(e)
 }
 
-// parseOtherLine reads an object that is no message.
+// parseOtherLine reads an object that is not a message.
 func parseOtherLine(text []byte) parsedLine {
 	var members map[string]json.RawMessage
 	var missing uint64

@@ -254,7 +254,7 @@ func (q *Queue) isPolled() bool {
 	return s.GetEmpty.Rate > 0 || s.GetNoAck.Rate > 0 || (s.Get.Rate > 0 && s.Ack.Rate > 0)
 }
 
-// firstSent reads the timestamp in its publisher's unit. It returns the zero time for a number that is no date.
+// firstSent reads the timestamp in its publisher's unit. It returns the zero time if that is not a plausible date.
 func (q *Queue) firstSent() time.Time {
 	const firstYear, lastYear = 1971, 2200
 
