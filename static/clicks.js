@@ -72,6 +72,12 @@ function aimForm({ target: form }) {
 export const isPlainClick = (event) => !(event.defaultPrevented || event.button || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey);
 
 /**
+ * Firefox counts Enter on a link as one click, but names no pointer.
+ * @param {PointerEvent} event
+ */
+export const isKeyClick = (event) => !event.detail || event.pointerType === "";
+
+/**
  * Whether a URL probably has this page's shape. The server's answer decides.
  * @param {URL} url
  */

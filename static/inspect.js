@@ -1,4 +1,5 @@
 // The inspector: the tree of headers and its bytes, each showing the place of the other.
+import { isKeyClick } from "./clicks.js";
 import { copy, copyBytes as copyRange, copyPart } from "./copy.js";
 import { $, $$, count, on, tell } from "./dom.js";
 import { currentSection } from "./message-sections.js";
@@ -413,7 +414,7 @@ export function start() {
   });
   // After a pointer's click the focus stays on the tab, where the arrows step through the list.
   document.addEventListener("click", (event) => {
-    wantsSection = event.isTrusted && !event.detail && event.target.closest?.("[data-section]")?.dataset.pane;
+    wantsSection = event.isTrusted && isKeyClick(event) && event.target.closest?.("[data-section]")?.dataset.pane;
     setTimeout(enterSection); // or once the server has sent the section
   }, true);
   on("click", "#inspector .sheet > :is(a, button)", (_, item) => {

@@ -1,5 +1,5 @@
 // The list: opening messages beside it, moving through it, and its width.
-import { isPlainClick as plain, urlOfForm } from "./clicks.js";
+import { isKeyClick, isPlainClick as plain, urlOfForm } from "./clicks.js";
 import { $, $$, announce, on, remember, root } from "./dom.js";
 import { inspect, isInspected } from "./inspect.js";
 import { eachList, isUpdating } from "./listevents.js";
@@ -358,7 +358,7 @@ export function start() {
   on("pointerdown", "#rows", (event) => (pressed = event.target.closest("tr[data-seq]")));
   addEventListener("list", () => (pressed = null));
   on("click", "#rows", (event) => {
-    const row = event.detail ? pressed : event.target.closest("tr[data-seq]");
+    const row = isKeyClick(event) ? event.target.closest("tr[data-seq]") : pressed;
     if (!row || event.target.closest(".pick") || !plain(event) || !getSelection().isCollapsed) return;
     event.preventDefault();
     open(row);

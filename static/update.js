@@ -77,6 +77,7 @@ const isHere = (url) => url.pathname + url.search === location.pathname + locati
 /** @param {URL} url */
 function load(url) {
   isLoading = true;
+  noteRestart(); // the next page says nothing if its run is the same
   if (isHere(url)) location.reload(); // assign would only scroll to a fragment
   else location.assign(url);
 }
@@ -233,7 +234,6 @@ export async function fetchMessage(href, signal) {
  */
 function loadsInstead({ status, headers }) {
   const current = headers.get("Headerglass-Load");
-  if (current) noteRestart();
   if (!current && status !== 401) return false;
 
   load(new URL(current ?? "", location.href));

@@ -26,6 +26,7 @@ func TestACauseListsWhatItsMessagesShare(t *testing.T) {
 		f.add(message{props: sent, headers: table("x-exception-message", exception, "tenant", tenant, "region", region, "locale", "en")})
 	}
 
+	f.get("/api/failures?explanations=0").wantText(`"other_failures":null`)
 	api := f.get("/api/failures").wantText(`"other_failures":50,"times_of":"sending"`,
 		`"count":250,"same_messages":false,"field":"tenant","value":"hooli","value_type":null,"other_count":0}`)
 	cause := api.json()["groups"].([]any)[0].(map[string]any)["cause"].(string)

@@ -109,6 +109,7 @@ func (j *engineJourney) travel() {
 	j.step("open the menus of the list", j.openListMenus)
 	j.step("use a header's tools", j.useHeaderTools)
 	j.step("open the menus of a message", j.openMessageMenus)
+	j.step("enter a section by keyboard", j.enterSection)
 	j.step("copy", j.copyEverything)
 	j.step("copy without a clipboard", j.copyWithoutClipboard)
 	j.step("fail to copy", j.failToCopy)
@@ -186,6 +187,14 @@ func (j *engineJourney) typeFilter() {
 	j.Click("#q", "")
 	j.Type("region = eu-west-1" + webdriver.Enter)
 	j.awaitList(j.countWith("region", "eu-west-1"))
+}
+
+func (j *engineJourney) enterSection() {
+	j.openList()
+	j.Click("#rows [data-seq] .time a", "")
+	j.Await("the tab has the focus", `($("[data-pane=body]").focus(), document.activeElement.dataset.pane)`, "body")
+	j.Type(webdriver.Enter)
+	j.Await("the focus is in the body", `!!document.activeElement.closest("#body")`, true)
 }
 
 func (j *engineJourney) watchLiveRows() {

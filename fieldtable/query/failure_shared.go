@@ -18,6 +18,14 @@ type Shared struct {
 	Partial bool
 }
 
+// CountedOthers returns Others, or nil if nothing was counted, as for a group that was not explained.
+func (s Shared) CountedOthers() *uint64 {
+	if s.Others == 0 && len(s.Values) == 0 {
+		return nil
+	}
+	return &s.Others
+}
+
 // SharedValue is the most frequent value of one field.
 type SharedValue struct {
 	// Path is the field as an operand, and Value is the value as displayed.

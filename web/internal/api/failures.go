@@ -43,7 +43,7 @@ type failureGroup struct {
 	New          bool               `json:"new" doc:"it began after older failures, so it has no past to rise from"`
 	Explanations []groupExplanation `json:"explanations" doc:"what sets its messages apart; at most five, the best first"`
 	InCommon     []commonValue      `json:"in_common" doc:"the first three most frequent values; before them, without explanations, what stands out in bodies"`
-	Others       uint64             `json:"other_failures" doc:"the matching failures of other causes"`
+	Others       *uint64            `json:"other_failures" doc:"the matching failures of other causes; null if they were not counted"`
 	TimesOf      *string            `json:"times_of" doc:"what first, last, since and until are times of: failure, sending or both; null if none is recorded"`
 }
 
@@ -114,7 +114,7 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			Example:    example{g.Example.Source, g.Example.Seq},
 			Since:      instant(g.Since), Until: instant(g.Until), New: g.New,
 			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon(), newCommonValue),
-			Others: g.Shared.Others, TimesOf: nullIfEmpty(g.TimesOf.String()),
+			Others: g.Shared.CountedOthers(), TimesOf: nullIfEmpty(g.TimesOf.String()),
 		}
 	})
 	if found.Undecided > 0 || req.Query.GroupsByBodyField() {

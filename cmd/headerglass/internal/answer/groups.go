@@ -94,9 +94,16 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 		}
 		isNew := strconv.FormatBool(g.New)
 		rows = append(rows, append(row, optionalMoment(g.Since), optionalMoment(g.Until), cell{text: isNew, json: isNew},
-			explanations(g.Explanations), inCommon(g.InCommon()), number(g.Shared.Others), optional(g.TimesOf.String())))
+			explanations(g.Explanations), inCommon(g.InCommon()), optionalNumber(g.Shared.CountedOthers()), optional(g.TimesOf.String())))
 	}
 	return names, rows
+}
+
+func optionalNumber(n *uint64) cell {
+	if n == nil {
+		return cell{null: true}
+	}
+	return number(*n)
 }
 
 func optionalMoment(t time.Time) cell {
