@@ -17,6 +17,13 @@ import (
 // ErrEncoding is returned for a text with NUL bytes, such as UTF-16 without a byte order mark.
 var ErrEncoding = errors.New("text must be UTF-8, or UTF-16 with a byte order mark")
 
+// MayHaveMark reports whether a text can begin with a byte order mark. A reader of much text skips the decoder for the
+// others, which it would only copy: that costs a count in JSON Lines half as much time again.
+func MayHaveMark(text []byte) bool {
+	const lowestStartOfMark = 0xef
+	return len(text) > 0 && text[0] >= lowestStartOfMark
+}
+
 // Text returns the content of a text file as UTF-8, without a byte order mark and with \n as its line end.
 func Text(saved []byte) ([]byte, error) {
 	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), saved)

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // Why a file is of none of the kinds that can be read.
@@ -145,7 +146,7 @@ func (f *File) recognize(r io.Reader) error {
 			return errCompressed
 		}
 	}
-	if err == nil { // no binary format begins with a byte order mark
+	if err == nil && spelled.MayHaveMark(head) { // no binary format begins with a byte order mark
 		in, head, err = peek(transform.NewReader(in, unicode.BOMOverride(transform.Nop)))
 	}
 	if err != nil {

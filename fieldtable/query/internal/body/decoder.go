@@ -13,6 +13,8 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // Decoder reads one body after another, and reuses its buffers. The zero value is ready.
@@ -116,9 +118,8 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 
 // asUTF8 converts from a charset, which may be nil, unless a byte order mark names another.
 func asUTF8(text Text, charset encoding.Encoding) Text {
-	const lowestStartOfMark = 0xef
-	if charset == nil && (len(text.Bytes) == 0 || text.Bytes[0] < lowestStartOfMark) {
-		return text // most bodies, which a conversion would only copy
+	if charset == nil && !spelled.MayHaveMark(text.Bytes) {
+		return text
 	}
 
 	converted, _, err := transform.Bytes(unicode.BOMOverride(cmp.Or(charset, encoding.Nop).NewDecoder()), text.Bytes)
