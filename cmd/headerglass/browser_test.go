@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -412,7 +413,8 @@ func TestDemoLiveInBrowser(t *testing.T) {
 			next--
 		}
 	}
-	if gaps == 0 && !strings.Contains(older, fmt.Sprintf("before=%d&", next+1)) {
+	// If the table was fetched again for its columns, the cursor is the server's, which names the message after a "!".
+	if gaps == 0 && !regexp.MustCompile(fmt.Sprintf(`before=%d(&|%%21)`, next+1)).MatchString(older) {
 		t.Errorf("nothing leads to what was not shown while the page stood still: %v, then %s", shown, older)
 	}
 	if n := getJSON[status](t, site+"/api/status").FullDecodes; n != 0 {
