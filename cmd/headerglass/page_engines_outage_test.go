@@ -72,8 +72,16 @@ func (j *listJourney) load(path string) {
 
 func (j *listJourney) awaitLoad() {
 	j.t.Helper()
-	j.Await("a page is loaded", `!window.isFirstPage && document.readyState === "complete" && !!$("#keys[data-ready]") && (window.isFirstPage = true)`, true)
+	j.Await("a page is loaded", `!window.isFirstPage && document.readyState === "complete" && !!$("#keys[data-ready]") && `+
+		hasScripts+` && (window.isFirstPage = true)`, true)
 }
+
+// hasScripts is true once the scripts have come that a page fetches after its start. An outage before that would fail
+// their imports, which the browser reports as errors.
+const hasScripts = `[
+	"pulse", "drop", $("html[data-heartbeat]") && "heartbeat", $("#inspector") && "pagekeys",
+	...($("#rows") ? ["columns", "alike", "exports", "facets", "ranking", "lines", "newtab"] : []),
+].every((name) => !name || performance.getEntriesByType("resource").some((r) => r.name.includes("/" + name + ".")))`
 
 // awaitParameter waits for a list with this parameter, which must have come without a page load.
 func (j *listJourney) awaitParameter(name string, want string) {
@@ -174,7 +182,7 @@ func (j *listJourney) leaveUnaware() {
 		{"/actions", "[value=delete]"},
 	} {
 		j.Open(j.site + c.path)
-		j.Await("the scripts have started", `performance.getEntriesByType("resource").some((r) => r.name.includes("/pulse.")) && (window.isFirstPage = true)`, true)
+		j.Await("the scripts have started", hasScripts+` && (window.isFirstPage = true)`, true)
 		j.PointAt(c.control, "")
 		j.proxy.fail(badGateway)
 		j.Click(c.control, "")

@@ -32,7 +32,7 @@ func copySummaries(t *testing.T, engine webdriver.Engine) {
 	noError(t, err)
 	users := writeFile(t, filepath.Join(t.TempDir(), "users"), "ann:"+string(hash)+"\n")
 	j := &engineJourney{t: t, engine: engine, broker: a, Browser: webdriver.Start(t, engine)}
-	j.site = j.explore(webdriver.HostName, "dlq",
+	j.site = j.explore(engine.UntrustedHost(), "dlq",
 		"--auth-file", users, "--operator", "ann", "--allow-actions", "--journal", a.journal, "--redact", "card")
 	j.Open(strings.Replace(j.site, "//", "//ann:correct-horse@", 1) + "/help")
 	j.Await("the browser does not trust the page", `isSecureContext`, false)

@@ -27,8 +27,16 @@ const (
 	WebKit   Engine = "WebKit"
 )
 
-// HostName is 127.0.0.1 for Chromium. Unlike localhost, it is not trusted without TLS.
+// HostName is 127.0.0.1 for Chromium and Firefox. Unlike localhost, it is not trusted without TLS.
 const HostName = "hg.test"
+
+// UntrustedHost returns a host that is 127.0.0.1 for this engine, and is not trusted without TLS.
+func (e Engine) UntrustedHost() string {
+	if e == WebKit { // it cannot be told how to resolve a name
+		return "[::ffff:7f00:1]"
+	}
+	return HostName
+}
 
 const (
 	screenWidth  = 1440
@@ -59,7 +67,7 @@ func (e Engine) driver(t *testing.T, downloads string) (program string, capabili
 			"prefs": object{
 				"ui.primaryPointerCapabilities":    finePointerThatHovers,
 				"ui.allPointerCapabilities":        finePointerThatHovers,
-				"network.dns.disabled":             true,
+				"network.dns.forceResolve":         "127.0.0.1",
 				"browser.download.folderList":      2, // the directory below
 				"browser.download.dir":             downloads,
 				"browser.download.alwaysOpenPanel": false,
