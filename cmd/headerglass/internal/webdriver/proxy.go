@@ -15,7 +15,12 @@ const recorderPath = "/webdriver-recorder.js"
 const recorder = `{
 	const record = (text) => sessionStorage.setItem("webdriver-errors", (sessionStorage.getItem("webdriver-errors") ?? "") + text + "\n");
 	addEventListener("error", (event) => record(event.message ? event.message + " in " + event.filename : event.target.outerHTML), true);
-	addEventListener("unhandledrejection", (event) => record(event.reason + " " + event.reason?.stack));
+	// Firefox fails the imports that are on their way when another page begins to load.
+	let isLeaving = false;
+	addEventListener("beforeunload", () => (isLeaving = true));
+	addEventListener("unhandledrejection", ({ reason }) => {
+		if (!isLeaving || !/dynamically imported module/.test(reason)) record(reason + " " + reason?.stack);
+	});
 	addEventListener("securitypolicyviolation", (event) => record(event.violatedDirective + " forbids " + event.blockedURI));
 	console.error = (...parts) => record("console.error: " + parts.join(" "));
 	window.recordsErrors = true;

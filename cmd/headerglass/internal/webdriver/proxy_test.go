@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -54,4 +55,35 @@ func TestRecordErrors(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnImportThatLeavingCancelsIsNoError(t *testing.T) {
+	testtier.Long(t)
+
+	asked := make(chan struct{})
+	routes := http.NewServeMux()
+	routes.HandleFunc("/slow.js", func(_ http.ResponseWriter, r *http.Request) {
+		close(asked)
+		<-r.Context().Done()
+	})
+	routes.HandleFunc("/first", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `<html><head></head><script>onload = () => setTimeout(() => import("./slow.js"))</script></html>`)
+	})
+	routes.HandleFunc("/second", func(w http.ResponseWriter, _ *http.Request) {
+		time.Sleep(300 * time.Millisecond) // the first page runs until this one comes
+		_, _ = io.WriteString(w, `<html><head></head></html>`)
+	})
+
+	site := httptest.NewServer(routes)
+	t.Cleanup(site.Close)
+	address, err := url.Parse(site.URL)
+	must(t, err)
+	proxy := httptest.NewServer(RecordErrors(address))
+	t.Cleanup(proxy.Close)
+
+	b := Start(t, Firefox)
+	b.Open(proxy.URL + "/first")
+	<-asked
+	b.Open(proxy.URL + "/second")
+	b.CheckErrors()
 }
