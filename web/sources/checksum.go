@@ -49,7 +49,8 @@ func checksumsOf(m archive.Message) []string {
 		}
 
 		count, _ := field.Value.Uint64()
-		if field.Value.Tag() != 'l' || count > mostDeliveries {
+		repeated := len(sums) > mostDeliveries+1 // a queue stamps two counts at most
+		if field.Value.Tag() != 'l' || count > mostDeliveries || repeated {
 			continue
 		}
 		for earlier := count; earlier > 0; earlier-- {

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/binary"
+	"hash"
 	"slices"
 	"strings"
 
@@ -29,27 +30,33 @@ const (
 	maxBodyParts   = 3
 	// coveredBodyBytes is the longest prefix.
 	coveredBodyBytes = 64 << 10
+	// maxSortedHeaders bounds the memory for a table of millions of fields. Further headers are hashed as they stand,
+	// with their order and stamps.
+	maxSortedHeaders = 1 << 14
 
 	fingerprintAlphabet = "abcdefghijklmnopqrstuvwxyz234567"
 )
 
 func bodyPrefixes() [maxBodyParts]uint64 { return [...]uint64{64, 1 << 10, coveredBodyBytes} }
 
-// fingerprinter keeps its memory for the next message. The zero value is ready.
+// fingerprinter keeps its memory for the next message.
 type fingerprinter struct {
-	hashed []byte
-	fields [][]byte
+	hash    hash.Hash
+	scratch [sha256.Size]byte
+	fields  [][]byte
 }
 
-func fingerprintOf(m archive.Message) string {
+func newFingerprinter() *fingerprinter {
 	const usualHeaders = 32
-	f := fingerprinter{hashed: make([]byte, 0, 2*len(m.Header().Payload())), fields: make([][]byte, 0, usualHeaders)}
-	return f.envelope(m) + bodyParts(m)
+	return &fingerprinter{hash: sha256.New(), fields: make([][]byte, 0, usualHeaders)}
 }
+
+func fingerprintOf(m archive.Message) string { return newFingerprinter().envelope(m) + bodyParts(m) }
 
 // envelope returns the first part.
 func (f *fingerprinter) envelope(m archive.Message) string {
-	f.hashed = binary.AppendUvarint(f.hashed[:0], m.BodySize())
+	f.hash.Reset()
+	f.addNumber(m.BodySize())
 	f.add(m.Exchange())
 	f.add(m.RoutingKey())
 
@@ -65,7 +72,7 @@ func (f *fingerprinter) envelope(m archive.Message) string {
 	if table, ok := m.HeaderTable(); ok {
 		f.addHeaders(table)
 	}
-	return digest(f.hashed, envelopeLength)
+	return spell(f.hash.Sum(f.scratch[:0]), envelopeLength)
 }
 
 func (f *fingerprinter) addHeaders(table []byte) {
@@ -74,18 +81,21 @@ func (f *fingerprinter) addHeaders(table []byte) {
 	end := scan.Offset()
 	for scan.Skip() {
 		field := table[end:scan.Offset()]
-		end = scan.Offset()
 		if !isStamp(field) {
+			if len(f.fields) == maxSortedHeaders {
+				break
+			}
 			f.fields = append(f.fields, field)
 		}
+		end = scan.Offset()
 	}
 
 	slices.SortFunc(f.fields, slices.Compare)
 	for _, field := range f.fields {
 		f.add(field)
 	}
-	if scan.Err() != nil {
-		f.add(table[min(end, len(table)):])
+	if rest := table[min(end, len(table)):]; len(rest) > 0 || scan.Err() != nil {
+		f.add(rest)
 	}
 }
 
@@ -102,19 +112,22 @@ func bodyParts(m archive.Message) (parts string) {
 			break
 		}
 
-		parts += digest(body[:prefix], bodyPartLength)
+		sum := sha256.Sum256(body[:prefix])
+		parts += spell(sum[:], bodyPartLength)
 		covered = prefix
 	}
 	return parts
 }
 
 func (f *fingerprinter) add(part []byte) {
-	f.hashed = binary.AppendUvarint(f.hashed, uint64(len(part)))
-	f.hashed = append(f.hashed, part...)
+	f.addNumber(uint64(len(part)))
+	f.hash.Write(part)
 }
 
-func digest(b []byte, length int) string {
-	sum := sha256.Sum256(b)
+func (f *fingerprinter) addNumber(n uint64) { f.hash.Write(binary.AppendUvarint(f.scratch[:0], n)) }
+
+// spell returns the start of a hash in the fingerprint's alphabet.
+func spell(sum []byte, length int) string {
 	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:envelopeLength])[:length])
 }
 

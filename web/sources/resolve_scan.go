@@ -18,7 +18,7 @@ const (
 
 // refScan looks through one source for the messages of references whose numbers prove nothing.
 type refScan struct {
-	fingerprinter
+	*fingerprinter
 	wanted []wantedRef
 	// byStart has the matches of each fingerprint under its first part, and those of a checksum under that.
 	byStart map[string][]*refMatches
@@ -48,7 +48,7 @@ type refMatches struct {
 }
 
 func newRefScan() *refScan {
-	return &refScan{byStart: map[string][]*refMatches{}, taken: map[uint64]bool{}}
+	return &refScan{fingerprinter: newFingerprinter(), byStart: map[string][]*refMatches{}, taken: map[uint64]bool{}}
 }
 
 func (s *refScan) want(ref Ref, result *Resolution) {
