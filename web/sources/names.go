@@ -49,7 +49,9 @@ func (v View) AllNames() query.Names {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	now, end := n.now(), v.End()
-	if n.at.IsZero() || !slices.Equal(end, n.end) && now.Sub(n.at) >= namesFor {
+	// The first arrivals bring most of the names, so a count of few messages does not outlast one.
+	serves := n.counts.Matched >= hintsSettleAt && now.Sub(n.at) < namesFor
+	if n.at.IsZero() || !slices.Equal(end, n.end) && !serves {
 		n.at, n.end = now, end
 		n.counts = v.countAll()
 	}

@@ -394,24 +394,37 @@ func TestBusy(t *testing.T) {
 
 // Names are counted once a second, or not again while nothing arrives.
 func TestNames(t *testing.T) {
-	f := newFixture(t, 3)
+	f := newFixture(t, hintsSettleAt)
 	now := noon
 	(*f.members.Load())[0].names.now = func() time.Time { return now }
 	count := func() uint64 { return f.View().Names()[0].Count }
-	if n := count(); n != 3 {
+	if n := count(); n != hintsSettleAt {
 		t.Fatalf("tenant is counted %d times", n)
 	}
 	f.add("order", encode.Table(func(e *encode.Encoder) { e.Str("tenant", "t1") }))
-	if n := count(); n != 3 {
+	if n := count(); n != hintsSettleAt {
 		t.Errorf("%d within the same second", n)
 	}
 	now = now.Add(namesFor)
-	if n := count(); n != 4 {
+	if n := count(); n != hintsSettleAt+1 {
 		t.Errorf("%d after a second", n)
 	}
 	all, err := f.View().CountNames(t.Context())
 	if err != nil || len(all) != 1 || all[0].Key != "tenant" {
 		t.Errorf("%v, %v", all, err)
+	}
+}
+
+// A question that comes while a source is still loading must not decide the hints of the next one.
+func TestNamesOfTheFirstArrivalsAreKnownAtOnce(t *testing.T) {
+	f := newFixture(t, 0)
+	(*f.members.Load())[0].names.now = func() time.Time { return noon }
+
+	for known, name := range []string{"tenant", "ctx", "region"} {
+		if names := f.View().Names(); len(names) != known {
+			t.Errorf("after %d messages, the names are %v", known, names)
+		}
+		f.add("order", encode.Table(func(e *encode.Encoder) { e.Str(name, "a") }))
 	}
 }
 
