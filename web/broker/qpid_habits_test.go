@@ -64,13 +64,13 @@ func TestQpidCopy(t *testing.T) {
 	if err := c.QueueBind("q", "order.#", "amq.topic", false, nil); err != nil {
 		t.Fatal(err)
 	}
-	r := run(t, Config{
+	r := run(t, accepting(Config{
 		URL:           c.url(),
 		Mode:          source.Copy,
 		Exchange:      "amq.topic",
 		Bindings:      []string{"order.#"},
 		CopyMaxLength: 500,
-	})
+	}, widening()...))
 	st := r.untilState(t, source.Consuming)
 	var queue struct {
 		Messages int    `json:"maximumQueueDepthMessages"`
