@@ -264,6 +264,11 @@ const filtering = [
     },
   },
   {
+    name: "shared value", selector: "table.shared a", changes: ["filter"], context: (link) => link.title,
+    does: "the cause's messages with that value, at least as many as it says",
+    holds: (_, now, { context }) => now.page === "cause" && now.filter && now.total >= numberIn(context),
+  },
+  {
     name: "queue of a cause", selector: "#cause-queues a", changes: ["filter"],
     does: "the cause's messages from that queue",
     holds: (_, now) => now.page === "cause" && now.filter && now.rows.length,
