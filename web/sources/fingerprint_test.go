@@ -67,9 +67,9 @@ func TestFingerprintOfAHugeTableTakesLittleMemory(t *testing.T) {
 	const size = 8 << 20
 	for name, fields := range map[string][]byte{
 		"many fields": bytes.Repeat([]byte{0, 'V'}, size/2),
-		"one value":   append(binary.BigEndian.AppendUint32([]byte{0, 'S'}, size), make([]byte, size)...),
+		"one value":   append(binary.BigEndian.AppendUint32([]byte{0, 'S'}, size-6), make([]byte, size-6)...),
 	} {
-		m := storedWith(t, append(binary.BigEndian.AppendUint32(nil, uint32(len(fields))), fields...))
+		m := storedWith(t, append(binary.BigEndian.AppendUint32(nil, size), fields...))
 
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
