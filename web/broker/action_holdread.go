@@ -18,6 +18,8 @@ const (
 	// holdQuiet is how long deliveries that the queue has counted are waited for. They may have expired, or
 	// gone to another consumer.
 	holdQuiet = 2 * time.Second
+	// lastAckTimeout is how long a quorum queue may take to apply an acknowledgement that has no barrier.
+	lastAckTimeout = time.Second
 	// sharedEmptyCounts is how often a queue with other consumers is found empty before a step ends. They have
 	// taken the rest of the backlog then, and the step would fill up with their arrivals.
 	sharedEmptyCounts = 4
@@ -157,8 +159,8 @@ func (h *holder) sizeFor(ctx context.Context, depth int) (small bool) {
 // ReadArrivals holds the messages that are ready now too, and shows them to w. all is false if more are left,
 // as they are for a queue's other consumers.
 func (h *holder) ReadArrivals(ctx context.Context, w action.Writer) (all bool, err error) {
-	var b backlog
-	if err := h.recount(&b, 0); err != nil || b.ready == 0 {
+	b, err := h.countAfterAcks()
+	if err != nil || b.ready == 0 {
 		return b.counted, err
 	}
 	if b.others > 0 {
@@ -185,6 +187,18 @@ func (h *holder) ReadArrivals(ctx context.Context, w action.Writer) (all bool, e
 		left -= n
 	}
 	return all, nil
+}
+
+// countAfterAcks counts the queue again while its other consumers may be this holding's own. A quorum queue counts a
+// cancelled consumer until it has applied the last acknowledgement, and no barrier can follow that one.
+func (h *holder) countAfterAcks() (b backlog, err error) {
+	for start := time.Now(); ; time.Sleep(holdPoll) {
+		err = h.recount(&b, 0)
+		mayBeOwn := b.others > 0 && h.status.Consumers == 0 && h.kind != unacked.Classic
+		if err != nil || b.ready == 0 || !mayBeOwn || time.Since(start) > lastAckTimeout {
+			return b, err
+		}
+	}
 }
 
 // endSteps brings the count up to date, and leaves the subscriptions as they stay while the messages are held.
