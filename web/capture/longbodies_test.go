@@ -108,6 +108,9 @@ func TestDamageInALongBodyIsRefused(t *testing.T) {
 	digits := strings.Repeat("AAAA", longString/2)
 	good := line(3, `,"body_base64":"YWJj"`) + "\n"
 
+	// A long string gets the error of a short one, whose words depend on the release of Go.
+	complaint := func(short string) string { return json.Unmarshal([]byte(short), new(string)).Error() }
+
 	for _, tt := range []struct{ line, want string }{
 		{`{"body_base64":"` + digits + "\n" + good, "unexpected end of JSON input"},
 		{`{"body_base64":"` + digits, "unexpected end of JSON input"},
@@ -115,8 +118,8 @@ func TestDamageInALongBodyIsRefused(t *testing.T) {
 		{`{"body_base64":"` + digits + `A"}`, "must be a string in base64"},
 		{`{"body_base64":"YQ==` + digits + `"}`, "must be a string in base64"},
 		{`{"payload":"` + digits + `*","payload_encoding":"base64"}`, "must be a string in base64"},
-		{`{"payload":"` + digits + `\x","payload_encoding":"string"}`, "invalid character 'x'"},
-		{`{"payload":"` + digits + "\t" + `","payload_encoding":"string"}`, `invalid character '\t'`},
+		{`{"payload":"` + digits + `\x","payload_encoding":"string"}`, complaint(`"\x"`)},
+		{`{"payload":"` + digits + "\t" + `","payload_encoding":"string"}`, complaint("\"\t\"")},
 		{`{"payload":"` + digits + "\xe4" + `","payload_encoding":"string"}`, "not UTF-8"},
 	} {
 		got, _, err := readInto(t, keepingUpTo(100), strings.NewReader(good+tt.line))
