@@ -20,7 +20,7 @@ func TestPlan(t *testing.T) {
 		{options{}, standard},
 		{options{gate: true}, "tools modules format compile generated vet lint deadcode test race"},
 		{options{all: true}, "tools modules format compile generated vet static lint deadcode build planted test lake workers newest " +
-			"brokers clients figures pages race fuzz release siege"},
+			"brokers clients figures pages race fuzz readme release siege"},
 		{options{soak: true}, standard + " lake"},
 		{options{bench: true}, "tools bench peers"},
 		{options{brokers: "all", release: true, clients: true}, "tools test lake newest brokers clients release"},
@@ -70,6 +70,7 @@ func TestDocumentedCommands(t *testing.T) {
 	want := map[string][]string{
 		".ci/run":                     {"go run ./cmd/check -gate\n"},
 		".goreleaser.yaml":            {"flags: [" + releaseFlags + "]"},
+		"README.md":                   {"\n" + readmeDemo + "  ", "\n" + readmeCheck + "  "},
 		"static/manual/deployment.md": {releaseCommand, imageCommand},
 	}
 	root, err := os.OpenRoot("../..")
