@@ -52,7 +52,7 @@ func checkCounts(ctx context.Context, out io.Writer) error {
 // history has ten million messages instead of one.
 func benchStep(soak bool) func(context.Context, io.Writer) error {
 	tags := "siege"
-	figures := append(timings(), sweepTimings()...)
+	figures := slices.Concat(timings(), brokerCostTimings(), sweepTimings())
 	if soak {
 		tags += ",soak"
 		figures = append(figures, soakTimings()...)

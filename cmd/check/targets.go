@@ -175,3 +175,17 @@ func soakTimings() []figure {
 		{"TestCrowdOf5000", "page/alone", atMost, 1.1, "page time with 5,000 live feeds over none", []string{"alone-ms"}},
 	}
 }
+
+// brokerCostTimings compare the jobs of a user whose queue is read with basic.get with an administrator's.
+func brokerCostTimings() (figures []figure) {
+	cpu := []string{"cpu-s/user", "cpu-s/admin"}
+	for _, job := range []string{"query", "export", "page", "dry-run", "redrive", "delete"} {
+		name := "BenchmarkBrokerCost/" + job
+		figures = append(figures,
+			figure{name + "-2000", "s/whole", atMost, 2, job + " of 2,000 without configure and the API: seconds until the queue is whole", cpu},
+			figure{name + "-20000", "s/whole", atMost, 2, "the same for 20,000", nil},
+			figure{name + "-20000", "user/admin", atMost, 3, "the broker's CPU time for that, over an administrator's", cpu},
+		)
+	}
+	return figures
+}

@@ -1,12 +1,7 @@
 package main
 
 import (
-	"bufio"
-	"bytes"
-	"encoding/binary"
-	"io"
 	"net"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -29,24 +24,9 @@ type publishGate struct {
 
 // gateAfter routes the test's later commands through a gate that closes after so many messages.
 func (a *actingOn) gateAfter(messages int) *publishGate {
-	node, err := url.Parse(a.url)
-	noError(a.t, err)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	noError(a.t, err)
-	a.t.Cleanup(func() { _ = listener.Close() })
-	a.url = strings.Replace(a.url, node.Host, listener.Addr().String(), 1)
-
 	g := &publishGate{opened: make(chan struct{})}
 	g.left.Store(int64(messages))
-	go func() {
-		for {
-			client, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			go g.serve(client, node.Host)
-		}
-	}()
+	a.proxyFrames(g.serve)
 	return g
 }
 
@@ -68,20 +48,9 @@ func (g *publishGate) isClosed() bool {
 	}
 }
 
-func (g *publishGate) serve(client net.Conn, node string) {
-	const protocolHeaderSize = 8
+func (g *publishGate) serve(client, server net.Conn) {
 	basicPublish := []byte{0, 60, 0, 40}
 	basicAck := []byte{0, 60, 0, 80}
-
-	defer func() { _ = client.Close() }()
-	server, err := net.Dial("tcp", node)
-	if err != nil {
-		return
-	}
-	defer func() { _ = server.Close() }()
-	if _, err := io.CopyN(server, client, protocolHeaderSize); err != nil {
-		return
-	}
 
 	go func() {
 		g.forward(client, server, basicAck, func() {})
@@ -92,29 +61,12 @@ func (g *publishGate) serve(client net.Conn, node string) {
 
 // forward copies frames until a connection ends. A frame of heldMethod waits while the gate is closed.
 func (g *publishGate) forward(to, from net.Conn, heldMethod []byte, onBody func()) {
-	const sizeOffset = 3
-
-	for in := bufio.NewReader(from); ; {
-		head, err := in.Peek(wire.FrameHead)
-		if err != nil {
-			return
-		}
-		frame := make([]byte, wire.FrameOverhead+binary.BigEndian.Uint32(head[sizeOffset:]))
-		if _, err := io.ReadFull(in, frame); err != nil {
-			return
-		}
-
+	copyFrames(to, from, func(frame []byte) bool {
 		if frame[0] == wire.FrameBody {
 			onBody()
 		}
-		isHeld := frame[0] == wire.FrameMethod && bytes.HasPrefix(frame[wire.FrameHead:], heldMethod)
-		if isHeld && g.isClosed() && !g.wait(to) {
-			return
-		}
-		if _, err := to.Write(frame); err != nil {
-			return
-		}
-	}
+		return !isMethod(frame, heldMethod) || !g.isClosed() || g.wait(to)
+	})
 }
 
 // wait reports whether the connection goes on. It sends heartbeats, because the real ones are behind the held frame.

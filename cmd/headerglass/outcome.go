@@ -74,6 +74,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	case covered.Why == sources.ShortHeld && covered.Shared:
 		why = otherConsumer + " held the rest, or was taking it; run this again when it has left, " +
 			"or use query --follow to see new messages as they arrive"
+	case covered.Why == sources.ShortHeld && covered.TakenMeanwhile:
+		why = "another client, such as a second headerglass, took messages meanwhile, or they expired; run this again"
 	case covered.Why == sources.ShortHeld:
 		why = "another client holds the rest unacked"
 	case covered.Why == sources.ShortDelayed:

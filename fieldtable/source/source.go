@@ -101,6 +101,9 @@ type Status struct {
 	// set, there may be any number: a classic queue tells only through the management API.
 	HeldElsewhere      uint64
 	HeldElsewhereKnown bool
+	// TakenMeanwhile is set if the ready count fell by more than the latest read took with basic.get, and
+	// HeldElsewhere is unknown. Another client may hold those messages, or they have expired.
+	TakenMeanwhile bool
 	// DelayedRetry is set if the peeked queue is known to hide messages until their retry is due. Depth
 	// does not include those.
 	DelayedRetry bool

@@ -26,6 +26,8 @@ type Unseen struct {
 
 	Bypassed   bool // messages reach the queue's consumers unseen
 	Unverified bool // nothing proves that none has
+
+	TakenMeanwhile bool // as in Status
 }
 
 // Unseen returns what the stored messages lack.
@@ -44,6 +46,7 @@ func (s Status) Unseen() Unseen {
 	u := Unseen{
 		Queued:         s.Unread,
 		HeldElsewhere:  s.HeldElsewhere,
+		TakenMeanwhile: s.TakenMeanwhile,
 		Evicted:        s.Kept.Evicted,
 		Disconnections: len(s.Gaps),
 		Change:         s.Change,
@@ -103,4 +106,5 @@ func (u *Unseen) Add(other Unseen) {
 	u.Unlisted = u.Unlisted || other.Unlisted
 	u.Bypassed = u.Bypassed || other.Bypassed
 	u.Unverified = u.Unverified || other.Unverified
+	u.TakenMeanwhile = u.TakenMeanwhile || other.TakenMeanwhile
 }

@@ -24,6 +24,8 @@ type Delivery struct {
 	RoutingKey  []byte
 	Header      []byte // the content header frame's payload
 	BodySize    uint64 // octets, as the content header declares; a claim until End
+	// MessageCount is how many messages a basic.get-ok has left ready in the queue. It is 0 for other methods.
+	MessageCount uint32
 }
 
 // Sink takes the deliveries that the Tap takes off the stream. For each delivery it sees Begin, any
@@ -432,8 +434,11 @@ func readGetOk(args []byte) (d Delivery, ok bool) {
 	if d.Exchange, args, ok = cutShortStr(args[9:]); !ok {
 		return d, false
 	}
-	d.RoutingKey, args, ok = cutShortStr(args)
-	return d, ok && len(args) == 4
+	if d.RoutingKey, args, ok = cutShortStr(args); !ok || len(args) != 4 {
+		return d, false
+	}
+	d.MessageCount = binary.BigEndian.Uint32(args)
+	return d, true
 }
 
 func cutShortStr(b []byte) (s, rest []byte, ok bool) {

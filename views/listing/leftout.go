@@ -95,6 +95,9 @@ func (s Source) lack() string {
 	add(u.Change.Added, "arrived since")
 	add(u.HeldElsewhere, "held by another client")
 	add(u.Evicted, "evicted")
+	if u.TakenMeanwhile {
+		parts = append(parts, "some left during the read")
+	}
 
 	switch {
 	case s.Scan.Asking:

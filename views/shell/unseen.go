@@ -34,6 +34,7 @@ func CoverageWords(s source.Status) string {
 		onlyIf(u.Stream && s.Error == "", "The stream is still being read: its newest messages were not searched."),
 		onlyIf(u.Queued > 0, queuedSentence(u)),
 		onlyIf(u.HeldElsewhere > 0, heldSentence(u.HeldElsewhere)),
+		onlyIf(u.TakenMeanwhile, "Another client took messages during the last read, or they expired. They may not have been searched."),
 		onlyIf(u.Shared && !u.Sampled, "Messages that other consumers hold were not searched."),
 		onlyIf(u.Delayed, "Messages that wait for a delayed retry were not searched."),
 		onlyIf(u.Unlisted, "Not every queue was searched."),

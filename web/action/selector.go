@@ -320,6 +320,8 @@ func (q *queueRun) partialRead(s source.Status) string {
 		return fmt.Sprintf("The queue has other consumers, or another action holds it, so only %d of its messages were read.", c.Searched)
 	case c.Why == sources.ShortDelayed:
 		return fmt.Sprintf("The queue hides messages that wait for a retry, so it may have more than the %d that were read.", c.Searched)
+	case c.TakenMeanwhile:
+		return fmt.Sprintf("Another client took messages meanwhile, or they expired, so the queue may have more than the %d that were read.", c.Searched)
 	case c.Why == sources.ShortHeld:
 		return fmt.Sprintf("Another client holds %s unacked, so only %d of the queue's %d messages were read.",
 			plural.Of(s.HeldElsewhere, "message"), c.Searched, c.Total)

@@ -30,6 +30,7 @@ type holder struct {
 	stepper      *stepper
 	layout       *unacked.Layout
 	steps        int // of reading
+	refetched    int // deliveries of messages that were held before
 	channels     []*heldChannel
 	channelLimit string // why there are no more
 	// lose ends the context of reading and of use.

@@ -110,13 +110,13 @@ func (h *holder) channelRefused(err error) error {
 // longestBlockPause ends the doubling pauses between the counts that wait for a requeued block.
 const longestBlockPause = 64 * time.Millisecond
 
-// RequeueThrough waits until a classic queue has the block back.
+// RequeueThrough waits until a classic queue has the block back, unless a basic.get follows, which waits for that too.
 //
 // Such a queue takes waiting acknowledgements before waiting nacks. Once it falls behind, no block is requeued any
 // more, each acknowledgement walks all of them, and the queue is still busy minutes after the action has ended.
 func (c *heldChannel) RequeueThrough(tag uint64, n int) error {
 	nack := func() error { return c.ch.Nack(tag, true, true) }
-	if c.h.kind != unacked.Classic || c.h.s.attempt.waiting == unknownDepth {
+	if c.h.kind != unacked.Classic || c.h.s.attempt.waiting == unknownDepth || c.h.s.facts.ByGet() {
 		return c.call(nack)
 	}
 

@@ -73,6 +73,7 @@ func (h *holder) read(ctx context.Context) error {
 	b.ready = b.depth
 	b.counted = b.depth > 0
 
+	s.sink.ready.restart(b.depth)
 	h.stepper = newStepper(s, b.depth)
 	small := h.sizeFor(ctx, b.depth)
 	// The first message comes alone, since its delivery count may show that reading on would drop messages, and
@@ -140,8 +141,12 @@ func (h *holder) read(ctx context.Context) error {
 		unackedElsewhere.await(ctx, s, b.others, func() uint64 { return uint64(h.into.held()) }) // #nosec G115 -- a count
 		b.ready = max(b.ready, unackedElsewhere.listedReady)
 	}
-	if h.nackKeepsOrder() && b.others == 0 {
-		h.set.RequeueInBlocks(unacked.BlockSize(h.into.held()))
+	switch held := h.into.held(); {
+	case !h.nackKeepsOrder() || b.others > 0:
+	case s.facts.ByGet():
+		h.set.RefetchWith(h, asCount(s.sink.received.Load())/max(held, 1))
+	default:
+		h.set.RequeueInBlocks(unacked.BlockSize(held))
 	}
 	h.describe(&b)
 	return context.Cause(ctx)
@@ -375,20 +380,6 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 	}
 }
 
-// get receives messages with basic.get until so many are held or the queue is empty.
-func (h *holder) get(ctx context.Context, held int) error {
-	for want := h.into.held(); want < held && h.into.held() == want && ctx.Err() == nil; {
-		n := min(held-want, pipelinedGets)
-		h.s.announceHold(want + n)
-		if err := h.ch.call(func() error { return getAtOnce(h.ch.ch, h.s.queue, n) }); err != nil {
-			return err
-		}
-		want += n
-	}
-	h.s.announceHold(h.into.held())
-	return context.Cause(ctx)
-}
-
 // halted returns why reading must not go on, such as a message that is close to its delivery limit.
 func (h *holder) halted() error {
 	select {
@@ -405,6 +396,9 @@ func (h *holder) recount(b *backlog, subscribed int) error {
 	q, err := h.ch.count(own > 0)
 	if errors.Is(err, errNotCounted) {
 		return nil
+	}
+	if err == nil && h.s.facts.ByGet() {
+		h.s.sink.ready.counted(q.Messages)
 	}
 	if err == nil {
 		b.ready = q.Messages
@@ -424,6 +418,7 @@ func (h *holder) describe(b *backlog) {
 	st.Ready = count(b.ready)
 	st.Consumers = count(b.others)
 	st.Depth, st.Unread = st.Held+st.Ready, 0
+	st.TakenMeanwhile = h.s.takenMeanwhile(st.HeldElsewhereKnown)
 	switch {
 	case b.counted:
 		st.ObservedAt = h.s.c.now()

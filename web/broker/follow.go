@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // follower gives a reading.Machine its events. It decides nothing.
@@ -75,6 +76,8 @@ func newFollowing(cfg Config) (*Consumer, error) {
 	}
 	c.follower = &follower{c: c, style: style, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1), machine: reading.New(reading.Options{
 		Style: style, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue), Prints: cfg.Writer != nil,
+		NamedForDeadLetters: routing.RoleByName(cfg.Queue) == routing.DeadLetterQueue,
+
 		SampleBudget: min(c.cfg.Window, DefaultWindow), Cycle: c.cfg.Hold + c.cfg.Pause, SamplePause: c.cfg.Pause,
 	})}
 	return c, nil

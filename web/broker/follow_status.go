@@ -105,6 +105,7 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 	s.Consumers = unsigned(v.Consumers)
 	s.ObservedAt = v.CountedAt
 	s.HeldElsewhere = unsigned(v.HeldElsewhere)
+	s.TakenMeanwhile = s.TakenMeanwhile && !v.Shared // no pass would come to end it, and the audit takes over
 	s.Change = v.Change
 	s.FirstArrival = f.first
 	s.GiveBackAt = time.Time{}

@@ -139,7 +139,7 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 		if !grew && (done || settled) {
 			s.unacked.observe(ctx, s, ready, others)
 		}
-		alone := others == 0 && s.unacked.elsewhere == 0 && !s.unacked.pending()
+		alone := others == 0 && s.unacked.elsewhere == 0 && !s.unacked.pending() && !s.takenMeanwhile(s.unacked.known)
 		if done && ready == 0 && alone && s.sink.unsettled() >= status.Held && !status.DelayedRetry {
 			s.left.observe(s)
 		}

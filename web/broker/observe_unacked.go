@@ -95,7 +95,12 @@ func (u *unackedCount) count(ctx context.Context, s *session, others int, held f
 		u.add(counts.Unacked, own, time.Now())
 		u.listedReady = counts.Ready
 	}
-	s.c.status.heldElsewhere(u.elsewhere, u.known)
+	s.c.status.heldElsewhere(u.elsewhere, u.known, s.takenMeanwhile(u.known))
+}
+
+// takenMeanwhile is false where the unacked messages were counted: what others have taken and do not hold has left the queue.
+func (s *session) takenMeanwhile(unackedKnown bool) bool {
+	return !unackedKnown && s.sink.ready.othersTook()
 }
 
 // await counts until the result is certain or ctx ends.

@@ -63,6 +63,11 @@ func (s *session) peek(ctx context.Context) *Error {
 		}
 		s.local.Release()
 		s.sink.endLook()
+		closed := s.nackIsQuadratic()
+		if closed { // by the requeue, which is no failure
+			s.chClosed = nil
+			s.cancelled = nil
+		}
 		c.status.paused(c.now().Add(c.cfg.Pause))
 		pause := time.NewTimer(c.cfg.Pause)
 		e = s.wait(ctx, pause.C, nil)
@@ -73,6 +78,10 @@ func (s *session) peek(ctx context.Context) *Error {
 			}
 			s.leave(false)
 			return e
+		}
+		if e == nil && ctx.Err() == nil && closed {
+			s.sink.nextChannel()
+			e = s.within(ctx, c.dialer.Timeout(), s.open)
 		}
 		if e == nil && ctx.Err() == nil {
 			e = s.within(ctx, c.dialer.Timeout(), s.subscribe)

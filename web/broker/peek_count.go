@@ -18,16 +18,14 @@ func (s *session) countOnly(ctx context.Context) *Error {
 	c := s.c
 
 	var q amqp.Queue
-	count := func() *Error {
-		var err error
-		if q, err = settledCount(func() (amqp.Queue, error) { return s.awaitCount(s.ch, s.queue) }); err != nil {
-			return s.explain(err)
-		}
-		return nil
-	}
+	var e *Error
+	s.sink.ready.restart(s.attempt.waiting)
 	counted := s.attempt.waiting != unknownDepth
 	if counted {
-		if e := s.within(ctx, s.stepTimeout(), count); e != nil {
+		if q, e = s.countSettled(ctx); e == nil && s.unanswered(q) {
+			q, e = s.confirmZero(ctx)
+		}
+		if e != nil {
 			return e
 		}
 	}
@@ -42,7 +40,7 @@ func (s *session) countOnly(ctx context.Context) *Error {
 		counted = true
 		q.Messages = s.unacked.listedReady
 	} else if s.unacked.listedReady > q.Messages { // another reader has begun to requeue
-		if e := s.within(ctx, s.stepTimeout(), count); e != nil {
+		if q, e = s.countSettled(ctx); e != nil {
 			return e
 		}
 	}
@@ -59,4 +57,21 @@ func (s *session) countOnly(ctx context.Context) *Error {
 	c.status.passed(source.Pass{Read: unsigned(q.Messages), HeldElsewhere: s.unacked.elsewhere, End: source.PassWhole, At: c.now()})
 	s.noteRelease(ctx, nil)
 	return nil
+}
+
+func (s *session) countSettled(ctx context.Context) (q amqp.Queue, e *Error) {
+	count := func() (amqp.Queue, error) {
+		q, err := s.awaitCount(s.ch, s.queue)
+		s.sink.ready.counted(q.Messages)
+		return q, err
+	}
+
+	e = s.within(ctx, s.stepTimeout(), func() *Error {
+		var err error
+		if q, err = settledCount(count); err != nil {
+			return s.explain(err)
+		}
+		return nil
+	})
+	return q, e
 }

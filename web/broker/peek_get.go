@@ -27,6 +27,15 @@ func (s *session) readsByGet() bool {
 	return facts.ByGet()
 }
 
+// nackIsQuadratic reports whether only closing the channel requeues what is held in linear time.
+//
+// Each basic.get has a consumer tag of its own, so RabbitMQ splits one nack into a requeue for each message, and a
+// classic queue walks all that are back already. For 20,000 that takes minutes. It takes a closed channel's at once.
+func (s *session) nackIsQuadratic() bool {
+	closingMayCount := s.facts.Queue.Type != "classic" && s.c.status.rabbitMQ(4, 3)
+	return s.steps.byGet && !closingMayCount
+}
+
 // take asks for n messages beside those that are held.
 func (s *session) take(ctx context.Context, held, n int) (e *Error) {
 	if s.steps.byGet {
@@ -53,6 +62,7 @@ func (s *session) get(ctx context.Context, held, n int) (got int, e *Error) {
 		if err != nil {
 			return 0, s.explain(err)
 		}
+		s.sink.ready.counted(q.Messages)
 		n = min(n, q.Messages)
 	case s.steps.emptied && s.plan != nil:
 		return 0, nil
@@ -74,6 +84,9 @@ func (s *session) get(ctx context.Context, held, n int) (got int, e *Error) {
 		asked += batch
 		got = asCount(s.sink.arrived.Load() - before)
 		s.steps.emptied = got < asked
+	}
+	if s.steps.emptied && n > 0 {
+		s.sink.ready.counted(0)
 	}
 	if s.steps.emptied {
 		s.announceHold(held + got)

@@ -102,6 +102,7 @@ func (s *session) pass(ctx context.Context, plan reading.Plan, waiting func(queu
 	result := machine.Result(end, asCount(s.sink.stored.Load()))
 	// What was still in flight to us when the queue was asked is not held by others.
 	result.HeldElsewhere = max(asCount(s.unacked.surplus())-(result.Read-asCount(s.unacked.held)), 0)
+	result.TakenMeanwhile = s.takenMeanwhile(s.unacked.known || result.HeldElsewhere > 0)
 	if !plan.Sample {
 		s.recordPass(result, machine.Emptied())
 	}
@@ -246,13 +247,13 @@ func (s *session) finishStoring(e *Error) *Error {
 func (s *session) recordPass(result reading.Ended, emptied bool) {
 	c := s.c
 	known := s.unacked.known || result.HeldElsewhere > 0
-	c.status.heldElsewhere(unsigned(result.HeldElsewhere), known)
+	c.status.heldElsewhere(unsigned(result.HeldElsewhere), known, result.TakenMeanwhile)
 	c.status.passed(source.Pass{
 		Read: unsigned(result.Read), Unread: unsigned(result.Unread), HeldElsewhere: unsigned(result.HeldElsewhere),
 		End: result.End, At: c.now(),
 	})
 
-	whole := result.End == source.PassWhole && emptied && !s.plan.Shared && result.HeldElsewhere == 0 && !c.status.snapshot().DelayedRetry
+	whole := result.Whole() && emptied && !s.plan.Shared && !c.status.snapshot().DelayedRetry
 	s.sawAll = whole
 	// Passes can follow each other so fast that a message would be forgotten while a worker has it.
 	c.delivered.seen.partial.Store(!whole || (c.follower != nil && !known))

@@ -26,6 +26,12 @@ func (s *session) beginSteps() {
 	s.steps.taken = 1
 	s.steps.byGet = s.readsByGet()
 	s.steps.halted.Store(false)
+
+	counted := s.attempt.waiting
+	if s.tags > 0 { // that count is of an earlier cycle
+		counted = unknownDepth
+	}
+	s.sink.ready.restart(counted)
 }
 
 func (s *session) knownDepth() int {

@@ -477,7 +477,7 @@ func (s *session) countRequeued(lastTag, messages uint64) {
 // From 4.3 on it is the other way round: a nack is free, and closing counts. A stream has nothing
 // to requeue, and RabbitMQ 3 closes the connection if asked to.
 func (s *session) requeue() error {
-	if q := s.facts.Queue; q.Type == "quorum" && !q.FreeRequeue || s.c.cfg.Mode == source.Stream {
+	if q := s.facts.Queue; q.Type == "quorum" && !q.FreeRequeue || s.c.cfg.Mode == source.Stream || s.nackIsQuadratic() {
 		return s.ch.Close()
 	}
 	if s.facts.Queue.FreeRequeue && s.cancelsWithClose() {

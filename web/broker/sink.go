@@ -51,6 +51,8 @@ type sink struct {
 	lastRedelivered atomic.Bool
 	// begun says that a part of a delivery has arrived.
 	begun atomic.Bool
+	// earlierTags is added to each delivery's tag, since those of a new channel begin at 1.
+	earlierTags atomic.Uint64
 	// arrived is the tag of the last delivery that arrived whole.
 	arrived atomic.Uint64
 	// stored is the tag of the last delivery that is dealt with: stored, or known to be. All before
@@ -96,6 +98,7 @@ type sink struct {
 	// headCount is the x-delivery-count of the first delivery.
 	headCount atomic.Int64
 	expiry    *expiry // nil: nothing depends on it
+	ready     readyWatch
 }
 
 func newSink(c *Consumer) *sink {
@@ -138,6 +141,9 @@ func (s *sink) endLook() {
 	s.firstAt.Store(0)
 	s.looks.Add(1)
 }
+
+// nextChannel says that deliveries come on a new channel from now on. It is only for peek, which settles none by its tag.
+func (s *sink) nextChannel() { s.earlierTags.Store(s.arrived.Load()) }
 
 // held is how many deliveries the broker waits for.
 func (s *sink) held() uint64 {
@@ -205,6 +211,9 @@ func (s *sink) Begin(d *wire.Delivery) {
 	if s.elastic.Load() {
 		s.flow.arrivedAt(s.now(), len(d.Header)+asCount(d.BodySize))
 	}
+	if d.Method == wire.GetOk {
+		s.ready.fetched(int(d.MessageCount))
+	}
 	d = s.traces.unwrap(d)
 	s.lastSize.Store(d.BodySize)
 	s.lastRedelivered.Store(d.Redelivered)
@@ -212,7 +221,7 @@ func (s *sink) Begin(d *wire.Delivery) {
 	if s.expiry != nil {
 		s.expiry.noteDelivery(d)
 	}
-	s.open, s.tag, s.redelivered = true, d.DeliveryTag, d.Redelivered
+	s.open, s.tag, s.redelivered = true, s.earlierTags.Load()+d.DeliveryTag, d.Redelivered
 	first := s.firstAt.Load() == 0
 	if first {
 		s.firstAt.Store(now.UnixNano())

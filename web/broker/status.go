@@ -232,10 +232,11 @@ func (t *tracker) elsewhere(note string) {
 }
 
 // heldElsewhere notes how many messages clients hold that are no consumers.
-func (t *tracker) heldElsewhere(n uint64, known bool) {
+func (t *tracker) heldElsewhere(n uint64, known, takenMeanwhile bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.s.HeldElsewhere, t.s.HeldElsewhereKnown = n, known
+	t.s.TakenMeanwhile = takenMeanwhile
 }
 
 // left notes how many stored messages are no longer in the queue.
@@ -404,7 +405,7 @@ func (t *tracker) requeueing(held uint64) (whole bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.reached = held
-	return held >= t.s.Depth && t.s.Consumers == 0 && t.s.HeldElsewhere == 0
+	return held >= t.s.Depth && t.s.Consumers == 0 && t.s.HeldElsewhere == 0 && !t.s.TakenMeanwhile
 }
 
 func (t *tracker) queueType(name string) {

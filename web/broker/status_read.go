@@ -38,6 +38,7 @@ func (t *tracker) checked(since time.Time, found reading.QueueCheck) bool {
 		t.read = reading.LastRead{At: now, QuietFrom: since, Gone: true}
 		t.s.Depth = 0
 		t.s.HeldElsewhere = 0
+		t.s.TakenMeanwhile = false
 		t.s.Consumers = 0
 	} else {
 		t.read.Compare(found, now)

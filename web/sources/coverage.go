@@ -18,7 +18,7 @@ const (
 	ShortOfTime  Shortfall = "time"    // the query ran out of time
 	ShortSample  Shortfall = "sample"  // the queue has a consumer, and is only sampled
 	ShortWindow  Shortfall = "window"  // the queue or file has messages that were not read yet
-	ShortHeld    Shortfall = "held"    // another client holds messages of the queue unacked
+	ShortHeld    Shortfall = "held"    // another client holds messages of the queue unacked, or may
 	ShortMemory  Shortfall = "evicted" // messages were read, and evicted since
 	ShortGap     Shortfall = "gap"     // messages were missed or lost, or may have been
 	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
@@ -48,6 +48,8 @@ type Coverage struct {
 	Standby bool
 	// ReadyOnly is set if nothing could tell whether another client holds messages of a queue.
 	ReadyOnly bool
+	// TakenMeanwhile is set if messages have left a queue while it was read, and another client may hold them.
+	TakenMeanwhile bool
 	// Refused is set if a command has left out one of its queues.
 	Refused bool
 	// Unlisted is set if queues may be missing: a search has failed or left some out, or a copy has no twin.
@@ -94,6 +96,7 @@ func (c *Coverage) Add(other Coverage) {
 	c.Shared = c.Shared || other.Shared
 	c.Standby = c.Standby || other.Standby
 	c.ReadyOnly = c.ReadyOnly || other.ReadyOnly
+	c.TakenMeanwhile = c.TakenMeanwhile || other.TakenMeanwhile
 	c.Refused = c.Refused || other.Refused
 	c.Unlisted = c.Unlisted || other.Unlisted
 	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport, ShortStale, ShortBody} {
@@ -134,6 +137,7 @@ func isSingleActive(f source.Finding) bool { return f.Risk == source.RiskSingleA
 func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	u := s.Unseen()
 	c := Coverage{Searched: searched, Total: searched + evicted + u.Queued, ReadAt: s.ReadAt, Shared: u.Shared, ReadyOnly: s.ReadyOnly()}
+	c.TakenMeanwhile = u.TakenMeanwhile
 	// A quorum queue does not count the consumer that stands by, so its active one can pass for this reader.
 	withheld := u.Queued > 0 || (u.HeldElsewhere > 0 && s.Consumers > 0)
 	c.Standby = s.Stored == 0 && withheld && slices.ContainsFunc(s.Preflight.Findings, isSingleActive)
@@ -145,14 +149,14 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	pending := u.File || u.Stream || u.Uncounted || (u.Shared && u.Queued == 0)
 	missed := u.Missed || u.Undecoded || u.Disconnections > 0 || u.Sampled || u.Bypassed || u.Unverified
 	onlyGrown := u.Change == source.Change{Added: u.Change.Added}
-	c.TotalKnown = !pending && !missed && !overlaps && !u.Delayed && !u.Export && onlyGrown
+	c.TotalKnown = !pending && !missed && !overlaps && !u.Delayed && !u.Export && !u.TakenMeanwhile && onlyGrown
 
 	switch {
 	case u.Sampled:
 		c.Why = ShortSample
 	case pending || u.Queued > 0:
 		c.Why = ShortWindow
-	case u.HeldElsewhere > 0:
+	case u.HeldElsewhere > 0, u.TakenMeanwhile:
 		c.Why = ShortHeld
 	case evicted > 0:
 		c.Why = ShortMemory

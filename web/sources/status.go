@@ -158,6 +158,7 @@ func together(all []Named) source.Status {
 		sum.Left += one.Left
 		sum.HeldElsewhere += one.HeldElsewhere
 		sum.HeldElsewhereKnown = one.HeldElsewhereKnown && (i == 0 || sum.HeldElsewhereKnown)
+		sum.TakenMeanwhile = sum.TakenMeanwhile || one.TakenMeanwhile
 		sum.DelayedRetry = sum.DelayedRetry || one.DelayedRetry
 		sum.PartialExport = sum.PartialExport || one.PartialExport
 		sum.RecentGap = sum.RecentGap || one.RecentGap

@@ -25,6 +25,9 @@ func (s *Set) Requeued() int { return s.requeued }
 func (s *Set) requeueBefore(number uint64) error {
 	l := s.lanes[0]
 	last := int(number) - 1 // #nosec G115 -- at most the number of deliveries
+	if s.fetcher != nil {
+		return s.refetchThrough(last)
+	}
 	if s.block == 0 || last-l.settledThrough < s.block {
 		return nil
 	}

@@ -4,7 +4,8 @@
 // The obvious way, one channel and one basic.ack for each message, fails twice. For each acknowledgement
 // RabbitMQ walks the channel's unsettled deliveries before it, so a scattered fifth of 20,000 keeps a
 // classic queue busy for half a minute. The deliveries that stay are therefore requeued in blocks, as the
-// acknowledgements pass them. Where a nack would reorder a quorum queue, they are spread over channels instead.
+// acknowledgements pass them. Where a nack would reorder a quorum queue, they are spread over channels instead. After
+// basic.get, each block is fetched again: see Fetcher.
 //
 // And a channel that has 32 commands outstanding at a quorum queue keeps further ones to itself, and drops
 // them when it closes (rabbit_fifo_client.erl). Acknowledgements are therefore followed by a barrier: commands
@@ -76,6 +77,9 @@ type Set struct {
 	block    int    // 0: nothing is requeued before Requeue
 	pending  uint64 // see KeepFrom
 	requeued int
+
+	fetcher    Fetcher // nil: what is requeued stays in the queue
+	fetchAfter int     // passing acknowledgements
 }
 
 // lane is one channel with its deliveries.
@@ -90,6 +94,8 @@ type lane struct {
 	unproven int
 	// slowAcks counts those that a classic queue may not have worked off.
 	slowAcks int
+	// passingAcks counts the acknowledgements that had an unsettled delivery before them, since the last refetch.
+	passingAcks int
 	// keepSubscribed says that a subscription is cancelled only from an acknowledgement to its barrier.
 	keepSubscribed bool
 }
@@ -238,6 +244,8 @@ func (l *lane) ackNext(kind Kind, numbers []uint64) (n int, err error) {
 		for n < len(numbers) && numbers[n] == numbers[n-1]+1 && first+n <= sub.lastTag {
 			n++
 		}
+	} else {
+		l.passingAcks++
 	}
 	l.settle(sub, first, first+n-1)
 	return n, l.Ack(numbers[n-1]-l.base, n > 1)

@@ -46,7 +46,7 @@ func (s *Supervisor) watchChanges(ctx context.Context) {
 // would compete with a consumer.
 func (m *member) reread(after time.Duration) {
 	s := m.Status()
-	outdated := s.Change.Any() || s.HeldElsewhere > 0 || s.Consumers > 0
+	outdated := s.Change.Any() || s.HeldElsewhere > 0 || s.TakenMeanwhile || s.Consumers > 0
 	if s.Released && outdated && !s.Change.Unknown && !s.RefreshCounts && m.consumer.Unattended() && time.Since(s.ReadAt) >= after {
 		_ = m.lookOn() // somebody else was first
 	}

@@ -52,6 +52,12 @@ func (f FirstMessage) apply(m *Machine, _ time.Time) Command {
 
 func (m *Machine) commandOnDeadLetters() bool { return m.options.Prints && m.deadLetterQueue }
 
+// mayHaveUnseenPoller reports whether only a wait would show a worker that polls. As for a command, a dead-letter queue
+// is taken to have none until messages leave it.
+func (m *Machine) mayHaveUnseenPoller() bool {
+	return !m.audit.latest.Collected && !m.options.NamedForDeadLetters && !m.deadLetterQueue
+}
+
 // signOfUse returns a clause, or "" for an unused queue.
 func (m *Machine) signOfUse() string {
 	if m.commandOnDeadLetters() {

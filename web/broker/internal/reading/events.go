@@ -54,6 +54,8 @@ type Options struct {
 	// Prints is set for a command such as query, which prints each message once. It has no page from which to drop
 	// what has left, and ends too soon to wait for a worker.
 	Prints bool
+	// NamedForDeadLetters is set for a name such as orders.dlq, but not for one such as payment.failed.
+	NamedForDeadLetters bool
 	// Samples take at most SampleBudget deliveries in each Cycle, and are SamplePause apart.
 	SampleBudget       int
 	Cycle, SamplePause time.Duration
@@ -168,8 +170,15 @@ type Ended struct {
 	Took       time.Duration
 	// ByGet is set if the messages were fetched with basic.get.
 	ByGet bool
+	// TakenMeanwhile is as in source.Status.
+	TakenMeanwhile bool
 	// Postponed is set if nothing was read, because the Facts had changed.
 	Postponed bool
+}
+
+// Whole reports whether the read has had every counted message, with no sign that another client holds some.
+func (e Ended) Whole() bool {
+	return e.End == source.PassWhole && e.HeldElsewhere == 0 && !e.TakenMeanwhile
 }
 
 // Lost says that the queue cannot be counted for a while.

@@ -386,7 +386,7 @@ func (e Ended) apply(m *Machine, now time.Time) Command {
 	m.heldAtCount = e.HeldElsewhere
 	m.depth.removed = 0
 	m.replaced = false
-	whole := e.End == source.PassWhole && e.HeldElsewhere == 0
+	whole := e.Whole()
 	m.backlogRead = m.backlogRead || whole
 	if whole && !m.owesTraffic() {
 		m.wholeAt = now

@@ -111,7 +111,7 @@ func (m *Machine) outdated(now time.Time) bool {
 	if !m.replaced { // nothing has arrived unseen
 		wait = max(wait, time.Duration(m.count.Ready)*rereadPerMessage)
 	}
-	fell := m.depth.removed > 0 || m.replaced
+	fell := m.depth.removed > 0 || m.replaced || m.last.TakenMeanwhile
 	return fell && !m.options.Prints && m.fallsHarmless(now) && age >= wait && !m.atWindow()
 }
 
@@ -141,7 +141,7 @@ func (m *Machine) noRepeat() string {
 // mustWait reports whether the unread messages may yet be taken by a worker that polls.
 func (m *Machine) mustWait(now time.Time) bool {
 	fellLately := m.depth.removed > 0 || now.Sub(m.falls.last) < fallWindow
-	doubt := !m.audit.latest.Collected || (fellLately && !m.fallsHarmless(now))
+	doubt := m.mayHaveUnseenPoller() || (fellLately && !m.fallsHarmless(now))
 
 	waited := now.Sub(m.depth.unreadSince)
 	if !m.expiring(now) {

@@ -68,7 +68,8 @@ func (m *Machine) View(now time.Time) View {
 	catchingUp := !m.audit.start.caughtUp && m.audit.latest.Collected
 	v.WantsExchanges = !m.audit.started() || catchingUp || now.Sub(m.opened) < statisticsLag
 	v.WantsStatistics = m.use.unidentified(now, m.audit.latest)
-	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced || m.use.visit.long || m.options.Prints
+	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced || m.use.visit.long || m.options.Prints ||
+		m.mayHaveUnseenPoller()
 
 	v.OnlyDoubted = v.Unread > 0 && v.Unread <= m.depth.doubted
 	v.Added = max(v.Unread-m.last.Unread, 0)
