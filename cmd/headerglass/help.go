@@ -65,7 +65,7 @@ func examples(command string) []string {
 		"serve": {
 			exampleURL + " orders.dlq",
 			exampleURL + " orders.dlq --mode drain --history ./history",
-			exampleURL + " --exchange orders --binding 'order.#'",
+			exampleURL + " --exchange orders --binding 'order.#' --accept mandatory",
 		},
 		"demo":   {"demo", "demo --single --rate 1000"},
 		"replay": {"replay export.zip", "replay ./history", "replay --single monday.jsonl tuesday.jsonl"},

@@ -118,9 +118,8 @@ func newStage(t *testing.T) stage {
 	}
 	s.fill(t, "orders", false, nil, 0)
 	s.fillDeadLetters(t)
-	noError(t, s.ch.QueueBind("orders", "order.#", "orders", false, nil))
-	s.fill(t, "audit.log", false, nil, 0)
-	noError(t, s.ch.QueueBind("audit.log", "#", "audit", false, nil))
+	// No queue has the wildcard of an example, as on an ordinary broker.
+	noError(t, s.ch.QueueBind("orders", "order.created", "orders", false, nil))
 	block := func(page, language string) string {
 		_, text, _ := strings.Cut(read(t, filepath.Join(manualDir, page)), "```"+language+"\n")
 		text, _, _ = strings.Cut(text, "```")
@@ -160,7 +159,7 @@ func newStage(t *testing.T) stage {
 }
 
 // TestNodeManualCommandsRun runs every headerglass command in the README and the manual, which
-// include the examples of --help. An explorer must become ready; any other command must succeed.
+// include the examples of --help. An explorer must become ready, and read; any other command must succeed.
 // It is not parallel, because it changes the working directory.
 func TestNodeManualCommandsRun(t *testing.T) {
 	testtier.Journey(t)
@@ -230,4 +229,9 @@ func runUntilReady(t *testing.T, env environment, args []string) {
 		resp, err := http.Get(site + "/readyz")
 		return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 	})
+
+	// A page that needs a login has no example with an exchange.
+	if sources, _ := getWhole(site + "/api/sources"); strings.Contains(sources, awaitingConsent) {
+		t.Errorf("a source waits for consent: %s", sources)
+	}
 }

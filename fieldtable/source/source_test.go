@@ -14,7 +14,7 @@ func TestReady(t *testing.T) {
 			t.Errorf("%s: ready %t", s, s.Ready())
 		}
 	}
-	if len(seen) != 13 {
+	if len(seen) != 14 {
 		t.Errorf("%d states", len(seen))
 	}
 	if s := State(""); s.String() != "stopped" || s.Ready() {

@@ -18,13 +18,16 @@ const (
 	Replaying     State = "replaying"      // files are being read
 	Replayed      State = "replayed"       // files have been read
 	Ended         State = "ended"          // it was to last for a while, which is over
+
+	// AwaitingConsent is a page's source that the preflight check keeps from reading, until a click or --accept allows it.
+	AwaitingConsent State = "awaiting consent"
 )
 
 // States returns all of them.
 func States() []State {
 	return []State{
 		Idle, Connecting, Consuming, WindowFull, Paused, Blocked, HistoryFull, HistoryFailed, Reconnecting, Stopped,
-		Replaying, Replayed, Ended,
+		Replaying, Replayed, Ended, AwaitingConsent,
 	}
 }
 

@@ -17,6 +17,11 @@ func (s Status) PartialCopy() bool {
 // AwaitsConsent reports whether nothing is read before AcceptCount. A copy runs while its backlog waits for that.
 func (s Status) AwaitsConsent() bool { return s.Scan.Asking && s.Mode != Copy }
 
+// Refused reports whether the preflight check keeps the source from reading, and no click changes that.
+func (s Status) Refused() bool {
+	return s.Preflight.Verdict == Refuse && (s.State == Stopped || (s.State == AwaitingConsent && !s.Scan.Asking))
+}
+
 // Noun is what the user calls the source, or each source of a summary: "queue" or "source".
 func (s Status) Noun() string {
 	if s.OfQueue {

@@ -22,7 +22,8 @@ func TestStoppedDoesNotKeepTrying(t *testing.T) {
 				html,
 				"restart headerglass",
 			)
-			wantStopped, wantTrying := state == source.Stopped, state != source.Stopped && state != source.Ended
+			wantStopped := state == source.Stopped || state == source.AwaitingConsent
+			wantTrying := !wantStopped && state != source.Ended
 			if stopped != wantStopped || trying != wantTrying {
 				t.Errorf("trying %t, stopped %t", trying, stopped)
 			}

@@ -25,7 +25,7 @@ func StatusWord(s source.Status) string {
 	stuck := stuckAtWorkers(s)
 	s = withoutTransients(s)
 	reads := s.State == source.Consuming || s.State == source.WindowFull
-	rests := s.State == source.Paused || s.State == source.Ended
+	rests := s.State == source.Paused || s.State == source.Ended || s.State == source.AwaitingConsent
 
 	switch {
 	case s.Deleted && s.Error == "":

@@ -15,7 +15,7 @@ func StateClass(s source.State) string {
 	switch s {
 	case source.Consuming, source.Replayed:
 		return "good"
-	case source.WindowFull, source.Connecting, source.Reconnecting, source.Replaying, source.Paused, source.Idle:
+	case source.WindowFull, source.Connecting, source.Reconnecting, source.Replaying, source.Paused, source.Idle, source.AwaitingConsent:
 		return "wait"
 	case source.Blocked, source.HistoryFull, source.HistoryFailed:
 		return "bad"

@@ -54,7 +54,9 @@ type Error struct {
 	overQuota bool
 	// unconsented is set on the refusal of a read that needs consent.
 	unconsented bool
-	suggested   bool // Msg has what was probably meant, if anything was found
+	// awaitsConsent is set on a refusal that is no outage: see Consumer.awaitsConsent.
+	awaitsConsent bool
+	suggested     bool // Msg has what was probably meant, if anything was found
 }
 
 func (e *Error) Error() string { return e.Msg }

@@ -130,8 +130,8 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 
 	switch {
 	case v.Shared:
-	case s.Scan.Asking && !v.OnlyDoubted: // an outage alone must not leave a copied queue unready
-		s.State = source.Paused
+	case s.Scan.Asking && !v.OnlyDoubted: // an outage alone must not raise an alert on a copied queue
+		s.State = source.AwaitingConsent
 	case v.Released:
 		s.State = source.Paused
 		s.Released = true

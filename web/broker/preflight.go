@@ -41,10 +41,19 @@ func (c *Consumer) check(f *preflight.Facts) *Error {
 	})
 	mayLearn := c.api() != nil || (c.cfg.Mode == source.Copy && c.initial.seeks())
 	if onlyUnknown && mayLearn {
-		return &Error{Kind: KindPrecondition, Msg: result.Refusal}
+		apiFails := c.api() != nil && c.status.snapshot().Management != ""
+		return &Error{Kind: KindPrecondition, Msg: result.Refusal, awaitsConsent: c.awaitsConsent(result) && !apiFails}
 	}
 	unconsented := slices.ContainsFunc(result.Refused(), func(f source.Finding) bool { return needsConsent(f.Risk) })
-	return &Error{Kind: KindQueueType, Msg: result.Refusal, unconsented: unconsented}
+	return &Error{Kind: KindQueueType, Msg: result.Refusal, unconsented: unconsented, awaitsConsent: c.awaitsConsent(result)}
+}
+
+// awaitsConsent reports whether a refusal leaves a page waiting for its user, with nothing out of order. A drain's
+// queue fills up meanwhile, and an undeliverable message is a fault of the broker.
+func (c *Consumer) awaitsConsent(result source.Preflight) bool {
+	cfg := &c.cfg
+	fault := slices.ContainsFunc(result.Refused(), func(f source.Finding) bool { return f.Risk == source.RiskUndeliverable })
+	return cfg.Asks && !cfg.ExitOnError && !cfg.traceSuffices && cfg.Mode != source.Drain && !fault
 }
 
 // Preflight connects to the broker and runs the check that a [Consumer] with this configuration

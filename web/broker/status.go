@@ -307,7 +307,7 @@ func (t *tracker) released(note release) {
 func (t *tracker) asking() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.enter(source.Paused)
+	t.enter(source.AwaitingConsent)
 	t.s.Scan.Asking = true
 	t.log.Warn(t.s.Preflight.Refusal + " Or accept it on the page.")
 }
@@ -357,6 +357,8 @@ func (t *tracker) failed(e *Error, next time.Time) {
 		level = slog.LevelDebug
 	}
 	switch {
+	case e.awaitsConsent:
+		t.enter(source.AwaitingConsent)
 	case e.Kind == KindHistoryFull:
 		t.enter(source.HistoryFull)
 	case e.Kind == KindHistory:
@@ -385,7 +387,11 @@ func (t *tracker) stopped(e *Error) {
 	if t.s.State == source.Stopped {
 		return
 	}
-	t.enter(source.Stopped)
+	if e != nil && e.awaitsConsent {
+		t.enter(source.AwaitingConsent)
+	} else {
+		t.enter(source.Stopped)
+	}
 	t.s.Released = false
 	if e != nil {
 		t.s.Error, t.s.Kind = e.Msg, e.Kind

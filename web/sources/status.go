@@ -206,7 +206,8 @@ func knownWarnings(all []Named, noun string) (texts []string) {
 	return texts
 }
 
-// Ready reports whether every search has succeeded once, and every source of v consumes or rests as it is meant to.
+// Ready reports whether every search has succeeded once, and every source of v consumes, rests as it is meant to,
+// or waits for consent. A page that was not ready could not be reached to give that.
 func (v View) Ready() bool {
 	if v.searching {
 		return false
@@ -214,7 +215,7 @@ func (v View) Ready() bool {
 	for _, m := range v.members {
 		s := m.Status()
 		rests := (len(v.members) > 1 || s.Released) && s.State == source.Paused && s.Error == ""
-		if !s.State.Ready() && !rests {
+		if !s.State.Ready() && !rests && s.State != source.AwaitingConsent {
 			return false
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // answer is named, and does not make the others look stopped.
 func summarizeState(sum *source.Status, all []Named) {
 	active := slices.DeleteFunc(slices.Clone(all), func(one Named) bool {
-		return one.AwaitsConsent() || (one.State == source.Stopped && one.Preflight.Verdict == source.Refuse)
+		return one.AwaitsConsent() || one.Refused()
 	})
 	sum.OfQueue = !slices.ContainsFunc(all, func(one Named) bool { return !one.OfQueue })
 	sum.Name = plural.Of(len(all), sum.Noun())

@@ -13,7 +13,7 @@ func (a *API) Health(w http.ResponseWriter, r *http.Request) error {
 }
 
 // Ready says whether messages can arrive: 503 unless every search for queues has succeeded once, and every
-// source is connected and consuming, or rests as it is meant to. A full window counts as consuming, and files that have been read
+// source is connected and consuming, rests as it is meant to, or waits for consent. A full window counts as consuming, and files that have been read
 // count as all that is to come. It says the state that needs attention most, and names no source:
 // it asks for no login.
 func (a *API) Ready(w http.ResponseWriter, r *http.Request) error {

@@ -73,7 +73,7 @@ func awaitRelease(ctx context.Context, m *member) error {
 	for {
 		status := m.Status()
 		holdsNothing := status.Following != nil // Suspend has waited for its pass
-		if holdsNothing || status.Released || status.Scan.Asking || status.State == source.Stopped || status.State == source.Ended {
+		if holdsNothing || status.Released || status.Scan.Asking || status.Refused() || status.State == source.Stopped || status.State == source.Ended {
 			return nil
 		}
 		_ = m.Peek(source.Yield)

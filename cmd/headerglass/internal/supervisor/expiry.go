@@ -40,7 +40,8 @@ func (m *member) readOnce(ctx context.Context) error {
 	if m.spec.For > 0 {
 		timer.Go(func() {
 			if m.awaitExpiry(ctx) {
-				m.gaveUp.Store(m.Status().State == source.Stopped)
+				s := m.Status()
+				m.gaveUp.Store(s.State == source.Stopped || s.Refused())
 				m.expired.Store(true)
 				cancel()
 			}

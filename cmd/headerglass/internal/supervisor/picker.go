@@ -99,7 +99,7 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 	}
 	cfg.Mode = source.Peek
 	cfg.Queue = l.Queue
-	cfg.Asks = false
+	cfg.Asks = true // the dialog does not ask about the backlog of a queue in use, so the source's own page does
 	cfg.AcceptRedeliveryCount = cfg.AcceptRedeliveryCount || l.AcceptCount
 	switch {
 	case l.Queue == "" && l.Exchange == "":
@@ -118,7 +118,6 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 		cfg.Mode, cfg.Offset = source.Stream, l.From
 	default:
 		cfg.Adaptive = true
-		cfg.Asks = true // the dialog does not ask about the backlog of a queue in use, so the source's own page does
 	}
 	return cfg, nil
 }

@@ -102,7 +102,7 @@ func (s *simulation) checkReasons() {
 	polls := s.worker != nil && s.worker.job != simStuck && s.broker.hasCounters()
 
 	switch {
-	case !status.State.Ready() && status.State != source.Paused:
+	case !status.State.Ready() && status.State != source.Paused && (status.State != source.AwaitingConsent || !status.Scan.Asking):
 		s.fail("still %s: %s", status.State, status.Error)
 	case following.InUse != "" && !s.mayBeInUse():
 		s.fail("still in use, because %s", following.InUse)
