@@ -99,7 +99,7 @@ func TestNodeCompatABareCountFailsWithoutALeader(t *testing.T) {
 		bareCount{"orders", false, exitOK, "0\n", unconfirmedZero},
 	)
 	code, out, errs := runCLI(t, "", "query", "--count", "--dead-letters", "--amqp", a.url, "--management", a.management)
-	if code != exitFailed {
-		t.Errorf("--dead-letters: exit code %d, want %d: %s%s", code, exitFailed, out, errs)
+	if code == exitOK || !strings.Contains(errs, `"orders.dlq"`) { // it reads, so this is no bare count
+		t.Errorf("--dead-letters: exit code %d, want the queue named as not read: %s%s", code, out, errs)
 	}
 }
