@@ -1,5 +1,5 @@
 // Package durable writes files so that they survive a crash, through a file system that a test can replace
-// with one that loses what was not synced.
+// with one that loses what was not synced. It also opens, renames and removes files that other processes have open.
 package durable
 
 import (
@@ -86,7 +86,7 @@ type OS struct{}
 
 // OpenFile implements FS.
 func (OS) OpenFile(name string, flag int) (File, error) {
-	f, err := os.OpenFile(name, flag, 0o600) // #nosec G304 -- in a directory that the user has named
+	f, err := OpenFile(name, flag)
 	if err != nil {
 		return nil, err
 	}
@@ -120,10 +120,12 @@ func (disk OS) MkdirAll(dir string) error {
 }
 
 // Rename implements FS.
-func (OS) Rename(from, to string) error { return os.Rename(from, to) }
+func (OS) Rename(from, to string) error { return Rename(from, to) }
 
 // RemoveAll implements FS.
-func (OS) RemoveAll(name string) error { return os.RemoveAll(name) }
+func (OS) RemoveAll(name string) error {
+	return retryWhile(isHeld, func() error { return os.RemoveAll(name) })
+}
 
 // SyncDir implements FS.
 func (OS) SyncDir(dir string) error {
