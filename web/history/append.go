@@ -98,9 +98,6 @@ func (s *History) used() int64 {
 }
 
 func (s *History) usedLocked() (bytes int64) {
-	for _, l := range s.retired {
-		bytes += l.size
-	}
 	for i, l := range s.files {
 		if next := until(s.files, i); next == 0 || next > s.sealedTo.Load()+1 {
 			bytes += l.size
@@ -121,6 +118,10 @@ func (s *History) newest() *logFile {
 // makeRoom drops the oldest files where the bound demands and allows it, or returns ErrFull. It
 // begins the next file where the newest has enough.
 func (s *History) makeRoom(r *Record) error {
+	// Retired logs do not count, so that no message is deleted for them. Nor may they pile up.
+	if err := s.removeRetired(); err != nil {
+		return err
+	}
 	for !s.fits(r) {
 		if !s.mayDropOldest() {
 			return ErrFull

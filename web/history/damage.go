@@ -24,6 +24,7 @@ type Damage struct {
 
 	manifest bool // it is the manifest
 	spooled  bool // it is a record of a spool
+	unopened bool // the file is there, and may be sound
 }
 
 // String is a sentence without the full stop.
@@ -37,6 +38,8 @@ func (d Damage) String() string {
 		return d.File + " cannot be read: no message is lost, but their origin, mode and redaction are unknown"
 	case d.spooled:
 		return d.File + " has a damaged record: its " + d.lost()
+	case d.unopened:
+		return d.File + " could not be opened, perhaps because another program held it: its messages may be left out until a restart"
 	case d.Whole:
 		return "the directory has no log file: the history's messages are lost"
 	case d.Index:

@@ -23,6 +23,8 @@ type disk interface {
 	// locked reports whether what lock has locked is still what is in the folder.
 	locked() bool
 	names() ([]string, error)
+	// size is 0 for a file that is gone.
+	size(name string) int64
 	create(name string) (file, error) // which is not there yet
 	open(name string) (file, error)
 	view(name string) (file, error) // to read only
@@ -155,6 +157,14 @@ func (d *folder) names() (names []string, err error) {
 	return names, err
 }
 
+func (d *folder) size(name string) int64 {
+	info, err := os.Lstat(d.at(name))
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
 func (d *folder) create(name string) (file, error) {
 	return d.openFile(name, os.O_CREATE|os.O_EXCL|os.O_RDWR)
 }
@@ -173,7 +183,7 @@ func (d *folder) open(name string) (file, error) {
 func (d *folder) view(name string) (file, error) { return d.openFile(name, os.O_RDONLY|nonBlock) }
 
 func (d *folder) openFile(name string, flag int) (file, error) {
-	f, err := os.OpenFile(d.at(name), flag|noFollow, 0o600)
+	f, err := durable.OpenFile(d.at(name), flag|noFollow)
 	if err != nil {
 		return nil, err
 	}
@@ -193,9 +203,22 @@ func (d *folder) holds(name string, f file) (bool, error) {
 	return os.SameFile(info, f.(*folderFile).info), nil
 }
 
-func (d *folder) remove(name string) error { return os.Remove(d.at(name)) }
+var errStillOpen = errors.New("another process still has it open")
 
-func (d *folder) rename(from, to string) error { return os.Rename(d.at(from), d.at(to)) }
+// remove does not wait for a program that holds the file, because leftoverDisk tries again later.
+func (d *folder) remove(name string) error {
+	if err := os.Remove(d.at(name)); err != nil {
+		return err
+	}
+
+	// On FAT, on network shares and under Wine, the name stays until the last reader has closed the file.
+	if _, err := os.Lstat(d.at(name)); !errors.Is(err, fs.ErrNotExist) {
+		return &fs.PathError{Op: "remove", Path: d.at(name), Err: errStillOpen}
+	}
+	return nil
+}
+
+func (d *folder) rename(from, to string) error { return durable.Rename(d.at(from), d.at(to)) }
 
 func (d *folder) sync() error { return durable.OS{}.SyncDir(d.path) }
 

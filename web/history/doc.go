@@ -58,7 +58,8 @@
 // the log that it takes the place of is within the bound; therefore a message may have a quarter of
 // the bound ([ErrTooLarge]).
 //
-// Histories with one Config.Budget share the bound. Every deletion is logged.
+// Histories with one Config.Budget share the bound. Every deletion is logged. A deleted file that
+// another program holds is beside the bound until it can be removed; see leftoverDisk.
 //
 // # The manifest
 //

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"runtime"
 	"slices"
 	"sync"
@@ -85,7 +86,8 @@ func (s *History) openSealed(first uint64) (l *sealedFile, f file, x index, err 
 	lost := Damage{File: l.name, Bytes: l.size, First: l.first, Lost: l.messages}
 	if f, err = s.disk.view(l.name); err != nil {
 		if !s.dropped(l) {
-			lost.Missing = true
+			lost.Missing = errors.Is(err, fs.ErrNotExist)
+			lost.unopened = !lost.Missing
 			s.note(lost)
 		}
 		return nil, nil, x, err

@@ -85,7 +85,7 @@ type Config struct {
 type History struct {
 	cfg  Config
 	dir  string
-	disk disk
+	disk *leftoverDisk
 	key  [keyBytes]byte
 	// temporary is the directory that Close removes; only the view of a spool has one.
 	temporary string
@@ -179,7 +179,7 @@ func openOn(d disk, dir string, cfg Config) (*History, error) {
 		return nil, fmt.Errorf("a history needs at least %d MiB", MinMaxBytes>>20)
 	}
 	s := newHistory(d, dir, cfg)
-	if err := checkFormats(d); err != nil {
+	if err := checkFormats(s.disk); err != nil {
 		return nil, s.explain(err)
 	}
 	locked := d.lock()
@@ -206,7 +206,8 @@ func newHistory(d disk, dir string, cfg Config) *History {
 		cfg.Now = time.Now
 	}
 	cfg.keyFiles = cmp.Or(cfg.keyFiles, 64)
-	s := &History{cfg: cfg, dir: dir, disk: d, codec: newCodec(), stats: source.History{MaxBytes: cfg.MaxBytes}}
+	s := &History{cfg: cfg, dir: dir, codec: newCodec(), stats: source.History{MaxBytes: cfg.MaxBytes}}
+	s.disk = &leftoverDisk{disk: d, limit: cfg.MaxBytes, deferred: s.logLeftover}
 	s.sealer.wake, s.sealer.done = make(chan struct{}, 1), make(chan struct{}, 1)
 	s.stop, s.indexWake = func() {}, make(chan struct{}, 1)
 	if cfg.Budget != nil {
@@ -221,7 +222,23 @@ func View(dir string, log *slog.Logger) (*History, error) {
 	if isSpool(dir) {
 		return viewSpool(dir, log)
 	}
-	s := newHistory(&folder{path: dir}, dir, Config{Logger: log})
+	return viewOn(&folder{path: dir}, dir, log)
+}
+
+// viewOn begins again if the writer removes a file between the listing and its opening.
+func viewOn(d disk, dir string, log *slog.Logger) (s *History, err error) {
+	const attempts = 5
+
+	for range attempts {
+		if s, err = viewOnce(d, dir, log); !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+	}
+	return s, err
+}
+
+func viewOnce(d disk, dir string, log *slog.Logger) (*History, error) {
+	s := newHistory(d, dir, Config{Logger: log})
 	s.readOnly = true
 	if err := checkFormats(s.disk); err != nil {
 		return nil, s.explain(err)
@@ -590,6 +607,7 @@ func (s *History) Close() error {
 	}
 	if s.Holds() == nil { // otherwise the log may be the only copy, or another process's
 		s.trim()
+		s.disk.sweep()
 	}
 	_ = s.removeRetired() // the next start removes what is left
 	err := s.restore()    // what was deleted and is still open is lost after this

@@ -80,6 +80,13 @@ func (d *memoryDisk) locked() bool  { return true }
 
 func (d *memoryDisk) names() ([]string, error) { return slices.Sorted(maps.Keys(d.now)), nil }
 
+func (d *memoryDisk) size(name string) int64 {
+	if d.now[name] == nil {
+		return 0
+	}
+	return int64(len(d.now[name].now))
+}
+
 func (d *memoryDisk) create(name string) (file, error) {
 	if d.now[name] != nil {
 		return nil, fs.ErrExist

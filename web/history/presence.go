@@ -70,7 +70,10 @@ func (s *History) Check() error {
 	if err := s.restore(); err != nil {
 		return s.explain(err)
 	}
-	_ = s.removeRetired() // trim has logged it
+	s.disk.sweep()
+	if err := s.removeRetired(); err != nil {
+		return s.explain(err)
+	}
 	if s.sealer.archive != nil && s.sealFailure() != nil {
 		s.sealAll()
 		if err := s.sealFailure(); err != nil {

@@ -180,20 +180,17 @@ func (s *History) logDeletion(file string, first, messages uint64, reason string
 		"file", file, "first", first, "messages", messages, "reason", reason, "drained", drained)
 }
 
+func (s *History) logLeftover(file string, why error) {
+	s.cfg.Logger.Info("a deleted file of the history stays on disk until it can be removed", "folder", s.dir,
+		"file", file, "error", why)
+}
+
 // trim removes the log files of which every message is in a segment file. The caller holds writing.
 func (s *History) trim() {
-	retired := false
 	for files := s.list(); len(files) > 1 && files[1].first <= s.sealedTo.Load()+1; files = files[1:] {
 		s.retireOldestLog()
-		retired = true
 	}
-	if !retired {
-		return
-	}
-	// On Windows a reader, such as a replay, prevents the removal. That must not stop a drain.
-	if err := s.removeRetired(); err != nil {
-		s.cfg.Logger.Warn("a log file of the history cannot be removed yet", "folder", s.dir, "error", err)
-	}
+	_ = s.removeRetired() // makeRoom tries again, and reports it
 }
 
 // retireOldestLog closes the oldest log file and queues it for removal: Windows cannot remove a
@@ -270,8 +267,9 @@ func (s *History) whileIdle(f func()) bool {
 
 // upkeep does for an idle history what appending does for a busy one. The caller holds sealing.
 func (s *History) upkeep() (err error) {
+	s.disk.sweep()
 	s.whileIdle(func() {
-		_ = s.removeRetired() // trim has logged it
+		_ = s.removeRetired() // makeRoom reports it
 		if !s.broken && s.tailIsOld() {
 			err = s.flushTail()
 		}
