@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/headerglass/headerglass/web/internal/durable"
 )
@@ -42,9 +43,9 @@ func (k *Keeper) loadCheckpoint() (checkpoint, error) {
 		err = nil
 	case err != nil:
 	case valid && (c.Temporary == "" || isGone(filepath.Join(k.dir, c.Temporary))):
-		err = os.Rename(next, current)
+		err = durable.Rename(next, current)
 	default:
-		err = os.Remove(next)
+		err = durable.Remove(next)
 	}
 	if err != nil {
 		return checkpoint{}, err
@@ -61,7 +62,7 @@ func (k *Keeper) loadCheckpoint() (checkpoint, error) {
 }
 
 func readCheckpoint(name string) (c checkpoint, valid bool, err error) {
-	b, err := os.ReadFile(name) // #nosec G304 -- in the directory of the source
+	b, err := durable.ReadFile(durable.OS{}, name)
 	if err != nil || json.Unmarshal(b, &c) != nil {
 		return checkpoint{}, false, err
 	}
@@ -84,7 +85,7 @@ func (k *Keeper) commit(last uint64, temporary, final string) error {
 		}
 	}
 	if temporary != "" {
-		if err := os.Rename(temporary, final); err != nil {
+		if err := durable.Rename(temporary, final); err != nil {
 			return err
 		}
 		_ = durable.OS{}.SyncDir(filepath.Dir(final)) // the rename has committed, and cannot be taken back
@@ -92,10 +93,11 @@ func (k *Keeper) commit(last uint64, temporary, final string) error {
 	k.dedup.commit()
 	k.done = last
 	if needed {
-		if err := os.Rename(next, filepath.Join(k.dir, checkpointName)); err != nil {
+		if err := durable.Rename(next, filepath.Join(k.dir, checkpointName)); err != nil {
 			k.cfg.Logger.Warn("lake: the checkpoint keeps its temporary name until the next start", "error", err)
 		}
 	}
+	k.removeLeftovers()
 	return nil
 }
 
@@ -124,7 +126,19 @@ func (k *Keeper) writeCheckpoint(name string, last uint64, temporary string) (er
 // abandon removes a data file that was not committed. A checkpoint that names it goes first, since
 // it would otherwise count as committed.
 func (k *Keeper) abandon(temporary string) {
-	if err := os.Remove(filepath.Join(k.dir, nextCheckpointName)); err == nil || errors.Is(err, fs.ErrNotExist) {
+	if err := durable.Remove(filepath.Join(k.dir, nextCheckpointName)); err == nil || errors.Is(err, fs.ErrNotExist) {
 		_ = os.Remove(temporary)
 	}
+	if !isGone(temporary) {
+		k.leftovers = append(k.leftovers, temporary)
+	}
+}
+
+// removeLeftovers removes the unfinished files that another program held before. It waits while there is a next
+// checkpoint, which may name one of them.
+func (k *Keeper) removeLeftovers() {
+	if len(k.leftovers) == 0 || !isGone(filepath.Join(k.dir, nextCheckpointName)) {
+		return
+	}
+	k.leftovers = slices.DeleteFunc(k.leftovers, func(name string) bool { return os.Remove(name) == nil || isGone(name) })
 }

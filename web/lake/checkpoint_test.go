@@ -215,3 +215,26 @@ func TestDedup_KeepsTheNewest(t *testing.T) {
 		t.Errorf("%d fingerprints from %d on", n, loaded.earlier[0])
 	}
 }
+
+func TestKeeper_UnfinishedFileThatCannotBeRemovedIsRemovedLater(t *testing.T) {
+	k := openKeeper(t, Config{Dir: t.TempDir(), Archive: orders(), HistoryID: "h"})
+
+	// No system removes a directory that has a file, so this stands for a file that another program holds.
+	held := filepath.Join(k.dir, unfinishedBefore+"1"+unfinishedAfter)
+	holder := filepath.Join(held, "holder")
+	must(t, os.MkdirAll(holder, 0o700))
+	k.abandon(held)
+
+	for _, key := range []string{"while-held", "released"} {
+		keyed(k.cfg.Archive.Writer(), key, received)
+		must(t, errors.Join(k.write(t.Context()), k.finish()))
+		if got, want := isGone(held), key == "released"; got != want {
+			t.Errorf("%s: it is gone: %t, want %t", key, got, want)
+		}
+		must(t, os.RemoveAll(holder))
+	}
+
+	if got := rowKeys(t, k.cfg.Dir); got != "released while-held" {
+		t.Errorf("the lake has %q", got)
+	}
+}

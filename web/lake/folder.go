@@ -86,6 +86,8 @@ type Keeper struct {
 	read  uint64 // the last message that was looked at
 	dedup dedup
 	open  *unfinished
+	// leftovers are unfinished files that could not be removed yet.
+	leftovers []string
 
 	mu    sync.Mutex
 	stats source.Lake // guarded by mu
@@ -162,8 +164,13 @@ func (k *Keeper) clean() error {
 			!strings.HasPrefix(name, unfinishedBefore) || !strings.HasSuffix(name, unfinishedAfter) {
 			return err
 		}
+		if err := os.Remove(path); err != nil {
+			k.cfg.Logger.Info("lake: an unfinished file stays until it can be removed", "error", err)
+			k.leftovers = append(k.leftovers, path)
+			return nil
+		}
 		k.cfg.Logger.Info("lake: removed an unfinished file", "file", path)
-		return os.Remove(path)
+		return nil
 	})
 }
 
