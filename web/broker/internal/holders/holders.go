@@ -9,6 +9,7 @@ package holders
 import (
 	"crypto/rand"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -83,13 +84,15 @@ func heldBy(file string) uint64 {
 	}
 
 	// The file is empty for a moment while it is rewritten.
-	text, _ := os.ReadFile(file + countSuffix) // #nosec G304 -- in the state directory
+	text, _ := durable.ReadFile(durable.OS{}, file+countSuffix)
 	n, _ := strconv.ParseUint(string(text), 10, 32)
 	return max(n, 1)
 }
 
-// remove ignores errors, since a file without a lock counts for nothing.
+// remove ignores errors, since a file without a lock counts for nothing. The count goes last, because it makes the next
+// reader try again.
 func remove(file string) {
-	_ = os.Remove(file + countSuffix)
-	_ = os.Remove(file)
+	if err := durable.Remove(file); err == nil || errors.Is(err, fs.ErrNotExist) {
+		_ = durable.Remove(file + countSuffix)
+	}
 }

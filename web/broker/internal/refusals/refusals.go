@@ -153,7 +153,7 @@ func (s *Store) save(key Key, record Record) (err error) {
 func writeFile(key Key, record Record) error {
 	file := filepath.Join(key.Dir, key.Name)
 	if record.Count == 0 {
-		if err := os.Remove(file); !errors.Is(err, fs.ErrNotExist) {
+		if err := durable.Remove(file); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil
