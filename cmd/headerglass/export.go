@@ -236,8 +236,8 @@ func (c *exportCmd) vacant() error {
 	return usageError{c.Out + " already exists; add --overwrite to replace it"}
 }
 
-// write writes beside the file and renames, so that what has the name is whole.
-func (c *exportCmd) write(std stdio, fill func(io.Writer) error) (err error) {
+// write fills the file of --out, or standard output.
+func (c *exportCmd) write(std stdio, fill func(io.Writer) error) error {
 	if c.Out == "-" {
 		var spool answer.Spool
 		out := bufio.NewWriterSize(std.out, 64<<10)
@@ -246,31 +246,5 @@ func (c *exportCmd) write(std stdio, fill func(io.Writer) error) (err error) {
 		}
 		return cmp.Or(fill(out), out.Flush(), spool.Drain(std.out))
 	}
-	f, err := os.CreateTemp(filepath.Dir(c.Out), "."+filepath.Base(c.Out)+".*.tmp")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			_ = f.Close()
-			_ = os.Remove(f.Name())
-		}
-	}()
-	out := bufio.NewWriterSize(f, 1<<20)
-	if err = fill(out); err == nil {
-		err = out.Flush()
-	}
-	if err == nil {
-		err = f.Sync()
-	}
-	if err == nil {
-		err = f.Close()
-	}
-	if err == nil {
-		err = c.vacant() // somebody may have come first
-	}
-	if err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), c.Out)
+	return export.WriteFile(c.Out, fill, c.vacant)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
+	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
 // Why a file is of none of the kinds that can be read.
@@ -97,7 +98,7 @@ const readBuffer = 64 << 10
 // Open opens a file, a pipe or a directory, and finds out what it is by its content, not by its name.
 // The error is ErrFormat, ErrEmpty, ErrStream, or why it cannot be read.
 func Open(name string) (*File, error) {
-	f, err := os.Open(name)
+	f, err := durable.Open(name)
 	if err != nil {
 		return nil, err
 	}
