@@ -35,6 +35,10 @@ type (
 	}
 )
 
+// loopbackDevice is the index of lo in every network namespace. A lookup with it finds a socket that is bound to lo, and
+// one that is bound to no device.
+const loopbackDevice = 1
+
 // askNetlink looks up the one socket with these ends.
 func askNetlink(local, remote netip.AddrPort) (socket, error) {
 	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
@@ -77,6 +81,7 @@ func newRequest(local, remote netip.AddrPort) diagRequest {
 	binary.BigEndian.PutUint16(r.ID.RemotePort[:], remote.Port())
 	copy(r.ID.Local[:], local.Addr().AsSlice())
 	copy(r.ID.Remote[:], remote.Addr().AsSlice())
+	r.ID.Device = loopbackDevice
 	r.ID.Cookie = math.MaxUint64 // any
 	return r
 }

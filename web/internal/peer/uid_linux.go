@@ -28,21 +28,26 @@ type socket struct {
 
 // UID returns the account that has opened the other end of conn. After any error but ErrUnknown, the peer must be
 // refused: it could have caused that error to pass unseen.
-func UID(conn *net.TCPConn) (int, error) {
+func UID(conn *net.TCPConn) (int, error) { return uidBy(askNetlink, searchProc, conn) }
+
+// lookup finds the socket with these ends.
+type lookup func(local, remote netip.AddrPort) (socket, error)
+
+func uidBy(netlink, proc lookup, conn *net.TCPConn) (int, error) {
 	theirs, ours := endpoint(conn.RemoteAddr()), endpoint(conn.LocalAddr())
 
-	// Netlink takes microseconds, and /proc milliseconds or more. But a sandbox may forbid netlink, and
-	// its lookup misses a socket that is bound to a device.
-	found, err := askNetlink(theirs, ours)
+	// Netlink takes microseconds, and /proc milliseconds or more. But a sandbox may forbid netlink, WSL 1 lacks it, and
+	// its lookup misses a socket that is bound to another device than loopback.
+	found, err := netlink(theirs, ours)
 	if err != nil {
-		found, err = searchProc(theirs, ours)
+		found, err = proc(theirs, ours)
 	}
 
 	switch {
-	case errors.Is(err, errNotFound) && isEstablished(conn):
+	case isUnlisted(err) && isConnected(conn):
 		return 0, ErrUnknown
-	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
-		return 0, ErrUnknown
+	case isUnlisted(err):
+		return 0, errGone
 	case err != nil:
 		return 0, err
 	case found.inode == 0:
@@ -51,6 +56,12 @@ func UID(conn *net.TCPConn) (int, error) {
 		return 0, ErrUnknown
 	}
 	return int(found.uid), nil // #nosec G115 -- a uid has 32 bits
+}
+
+// isUnlisted reports whether the system has no such socket in its table, or shows no table.
+func isUnlisted(err error) bool {
+	reasons := []error{errNotFound, fs.ErrNotExist, fs.ErrPermission, errors.ErrUnsupported}
+	return slices.ContainsFunc(reasons, func(reason error) bool { return errors.Is(err, reason) })
 }
 
 func endpoint(addr net.Addr) netip.AddrPort {
@@ -89,18 +100,23 @@ func searchProc(local, remote netip.AddrPort) (socket, error) {
 	return socket{}, errNotFound
 }
 
-// isEstablished tells a peer that is not on this machine from one that has reset the connection.
-func isEstablished(conn *net.TCPConn) (established bool) {
+// isConnected tells a peer that the system does not list from one that has left to avoid being found. It polls, because
+// WSL 1 has no TCP_INFO.
+func isConnected(conn *net.TCPConn) (connected bool) {
 	raw, err := conn.SyscallConn()
 	if err != nil {
 		return false
 	}
 
 	_ = raw.Control(func(fd uintptr) { // it fails only for a closed connection
-		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) // #nosec G115 -- a descriptor
-		established = err == nil && info.State == unix.BPF_TCP_ESTABLISHED
+		hangUp := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}} // #nosec G115 -- a descriptor
+		events, err := unix.Poll(hangUp, 0)
+		for errors.Is(err, unix.EINTR) {
+			events, err = unix.Poll(hangUp, 0)
+		}
+		connected = err == nil && events == 0
 	})
-	return established
+	return connected
 }
 
 // mayBeUnmapped reports whether uid stands for the accounts that this user namespace has no number for. Outside such a

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"net"
+	"net/netip"
 	"os"
 	"syscall"
 	"testing"
@@ -62,21 +63,63 @@ func TestUIDOfASocketThatIsBoundToADevice(t *testing.T) {
 		return errors.Join(raw.Control(func(fd uintptr) { err = syscall.BindToDevice(int(fd), "lo") }), err) // #nosec G115 -- a descriptor
 	}
 	_, server := connect(t, "127.0.0.1", net.Dialer{Control: bind})
-	if uid, err := UID(server); uid != os.Geteuid() || err != nil {
-		t.Errorf("got %d, %v", uid, err)
+	for name, s := range systems() {
+		if uid, err := uidBy(s.netlink, s.proc, server); s.tells && (uid != os.Geteuid() || err != nil) {
+			t.Errorf("%s: got %d, %v", name, uid, err)
+		}
+	}
+}
+
+type system struct {
+	netlink, proc lookup
+	tells         bool // the account
+}
+
+func systems() map[string]system {
+	failing := func(err error) lookup {
+		return func(_, _ netip.AddrPort) (socket, error) { return socket{}, err }
+	}
+	noSockDiag := failing(syscall.EPROTONOSUPPORT)
+
+	return map[string]system{
+		"Linux":                    {askNetlink, searchProc, true},
+		"no sock_diag":             {noSockDiag, searchProc, true},
+		"/proc is hidden":          {askNetlink, failing(syscall.ENOENT), true},
+		"WSL 1, with empty tables": {noSockDiag, failing(errNotFound), false},
+		"neither is allowed":       {failing(syscall.EAFNOSUPPORT), failing(syscall.EACCES), false},
+		"neither is implemented":   {noSockDiag, failing(syscall.ENOSYS), false},
+	}
+}
+
+func TestUIDIsUnknownOnlyWhereTheSystemDoesNotTell(t *testing.T) {
+	client, server := connect(t, "127.0.0.1", net.Dialer{})
+	if _, err := io.WriteString(client, "a request that is not read yet"); err != nil {
+		t.Fatal(err)
+	}
+
+	for name, s := range systems() {
+		uid, err := uidBy(s.netlink, s.proc, server)
+		if s.tells && (uid != os.Geteuid() || err != nil) {
+			t.Errorf("%s: got %d, %v, want %d", name, uid, err, os.Geteuid())
+		}
+		if !s.tells && !errors.Is(err, ErrUnknown) {
+			t.Errorf("%s: got %d, %v, want an unknown peer", name, uid, err)
+		}
 	}
 }
 
 func TestUIDOfAPeerThatHasLeft(t *testing.T) {
-	for name, linger := range map[string]int{"closed": -1, "reset": 0} {
+	for how, linger := range map[string]int{"closed": -1, "reset": 0} {
 		client, server := connect(t, "127.0.0.1", net.Dialer{})
 		if err := errors.Join(client.SetLinger(linger), client.Close()); err != nil {
 			t.Fatal(err)
 		}
 		_, _ = io.ReadAll(server) // until the end has arrived
 
-		if uid, err := UID(server); err == nil || errors.Is(err, ErrUnknown) {
-			t.Errorf("%s: got %d, %v, which would be served", name, uid, err)
+		for name, s := range systems() {
+			if uid, err := uidBy(s.netlink, s.proc, server); err == nil || errors.Is(err, ErrUnknown) {
+				t.Errorf("%s, %s: got %d, %v, which would be served", name, how, uid, err)
+			}
 		}
 	}
 }
