@@ -125,8 +125,10 @@ func runNginx(t *testing.T, configure func(dir, address string) string) string {
 	return address
 }
 
-// TestBehindNginx runs nginx as deployment.md says: under a path, with TLS and a login.
-func TestBehindNginx(t *testing.T) {
+func TestBehindNginx(t *testing.T) { useBehindProxy(t, startNginx) }
+
+// useBehindProxy runs a proxy as deployment.md says: under a path, with TLS and a login.
+func useBehindProxy(t *testing.T, startProxy func(t *testing.T, upstream string) (address string)) {
 	g := newGuarded(t)
 	f := newFixture(t, func(c *Config, _ *archiveConfig) {
 		c.Guard, c.BasePath, c.AllowedHosts = g.cfg.Guard, "/headerglass", []string{proxied}
@@ -140,7 +142,7 @@ func TestBehindNginx(t *testing.T) {
 		f.Close()
 		srv.Close()
 	})
-	address := startNginx(t, srv.URL)
+	address := startProxy(t, srv.URL)
 	// The client comes from an address of its own, and takes the name for nginx's address.
 	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(visitorAddress())}}
 	toNginx := func(ctx context.Context, network, _ string) (net.Conn, error) {

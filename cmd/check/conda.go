@@ -29,27 +29,26 @@ func installRabbitMQ42(ctx context.Context, out io.Writer) error {
 	return installFromConda(ctx, out, name, prefix, "rabbitmq-server="+rabbittest.CondaRelease)
 }
 
-// installPowerShell installs PowerShell likewise, unless the system has it. Debian has no package of it.
-func installPowerShell(ctx context.Context, out io.Writer) error {
-	return installUnlessFound(ctx, out, powerShellTool(), programs.PowerShellRelease, programs.PowerShellPrefix)
+// installCondaTools installs those of the tools that the system lacks likewise.
+func installCondaTools(ctx context.Context, out io.Writer, tools ...tool) (err error) {
+	for _, t := range tools {
+		err = errors.Join(err, installUnlessFound(ctx, out, t))
+	}
+	return err
 }
 
-// installGeckodriver does the same for Firefox's WebDriver server.
-func installGeckodriver(ctx context.Context, out io.Writer) error {
-	return installUnlessFound(ctx, out, geckodriverTool(), programs.GeckodriverRelease, programs.GeckodriverPrefix)
-}
-
-func installUnlessFound(ctx context.Context, out io.Writer, t tool, release string, prefixOf func() (string, error)) error {
+func installUnlessFound(ctx context.Context, out io.Writer, t tool) error {
 	if t.found() {
 		fmt.Fprintln(out, t.pkg+": here")
 		return nil
 	}
 
-	prefix, err := prefixOf()
+	pkg, _ := programs.CondaPackageOf(t.paths[0])
+	prefix, err := pkg.Prefix()
 	if err != nil {
 		return err
 	}
-	return installFromConda(ctx, out, t.pkg, prefix, t.pkg+"="+release)
+	return installFromConda(ctx, out, t.pkg, prefix, pkg.Name+"="+pkg.Release)
 }
 
 // golangciLint is the release of the linter. conda-forge has it ready, and building it would take minutes of the gate.
@@ -70,6 +69,21 @@ func installGoLinter(ctx context.Context, out io.Writer) (string, error) {
 func powerShellTool() tool {
 	return tool{"powershell", []string{"pwsh"}, "the test that reads offered commands in PowerShell"}
 }
+
+// furtherCondaTools are those from conda-forge whose tests only -all runs.
+func furtherCondaTools() []tool {
+	const manifestTest = "the test that applies the Kubernetes manifest"
+
+	return []tool{
+		powerShellTool(),
+		{"traefik", []string{"traefik"}, "the test that runs the deployment page's configuration of Traefik"},
+		{"kubernetes-server", []string{"kube-apiserver"}, manifestTest},
+		{"kubernetes-client", []string{"kubectl"}, manifestTest},
+		{"etcd", []string{"etcd"}, manifestTest},
+	}
+}
+
+func condaTools() []tool { return append(furtherCondaTools(), geckodriverTool()) }
 
 func geckodriverTool() tool {
 	return tool{"geckodriver", []string{"geckodriver"}, "the journey in every engine, in Firefox"}

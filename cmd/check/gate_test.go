@@ -22,6 +22,7 @@ func TestGate_RequiresTheBrokerAndTheBrowser(t *testing.T) {
 	without := strings.Split(strings.TrimPrefix(env[len(env)-1], withoutEnv+"="), ",")
 	for need, want := range map[string]bool{
 		"exhaustive": true, "versions": true, "nginx": true, "pwsh": true,
+		"traefik": true, "kube-apiserver": true, "kubectl": true, "etcd": true,
 		"broker": false, "rabbitmq-server": false, "browser": false, "chromium": false,
 		"chromedriver": false, "firefox-esr": false, "geckodriver": false, "WebKitWebDriver": false, "Xvfb": false,
 	} {
@@ -53,7 +54,7 @@ func TestGate_SaysWhatItLeavesOut(t *testing.T) {
 	var out bytes.Buffer
 	options{gate: true}.summarise(&out, []result{{leftFor: tests.leftFor}}, 1, time.Minute)
 	for _, want := range []string{
-		"the steps static, build, planted, lake, workers, newest, brokers, clients, figures, pages, fuzz, readme, release, siege\n",
+		"the steps static, build, planted, lake, workers, newest, brokers, clients, figures, pages, fuzz, windows, readme, release, siege\n",
 		"by what they need: exhaustive (1), jq (2)\n",
 	} {
 		if !strings.Contains(out.String(), want) {

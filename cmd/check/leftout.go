@@ -54,6 +54,9 @@ func (t tool) howToGet(goos string) string {
 	if t.pkg == geckodriverTool().pkg {
 		return "geckodriver on PATH; -gate installs it from conda-forge"
 	}
+	if _, fromConda := programs.CondaPackageOf(t.paths[0]); fromConda {
+		return "go run ./cmd/check -all -only tools installs it from conda-forge"
+	}
 	if goos != "darwin" || slices.ContainsFunc(engineTools(), func(e tool) bool { return e.pkg == t.pkg }) {
 		advice := "the package " + t.pkg + " of Debian, or your system's equivalent"
 		if t.pkg == "chromium" {

@@ -91,7 +91,7 @@ func (o options) runEveryTest(ctx context.Context, out io.Writer) error {
 	}
 	if !o.everyBroker() {
 		// The list is part of the test cache's key, so the tests run once their program is installed.
-		without := append(leaveOut(ctx, append(testTools(), powerShellTool(), geckodriverTool())...), "versions")
+		without := append(leaveOut(ctx, append(testTools(), condaTools()...)...), "versions")
 		env = append(env, withoutEnv+"="+strings.Join(without, ","))
 	}
 	return goTest(ctx, out, env, args...)

@@ -85,6 +85,7 @@ func (o options) steps() []step {
 		{"pages", tierAll, foreground, "every page fits the screen and is accessible, and every control works", checkPages},
 		{"race", tierGate, foreground, "the tests of concurrent code that need no broker or browser, under the race detector", o.checkRaces},
 		{"fuzz", tierAll, foreground, "every fuzz target for a short time", fuzzStep(cmp.Or(o.fuzzTime, 2*time.Second))},
+		{"windows", tierAll, foreground, "the Windows build under Wine, beside programs that hold its files", checkWindows},
 		{"readme", tierAll, alone, "the README's commands, with the newest release of Go", checkReadme},
 		{"release", tierAll, alone, "archives, packages and the image, as a snapshot", checkRelease},
 		{"siege", tierAll, alone, "the overload test: bounded memory, and every page is served", checkSiege},

@@ -20,7 +20,7 @@ func TestPlan(t *testing.T) {
 		{options{}, standard},
 		{options{gate: true}, "tools modules format compile generated vet lint deadcode test race"},
 		{options{all: true}, "tools modules format compile generated vet static lint deadcode build planted test lake workers newest " +
-			"brokers clients figures pages race fuzz readme release siege"},
+			"brokers clients figures pages race fuzz windows readme release siege"},
 		{options{soak: true}, standard + " lake"},
 		{options{bench: true}, "tools bench peers"},
 		{options{brokers: "all", release: true, clients: true}, "tools test lake newest brokers clients release"},

@@ -68,7 +68,7 @@ func furtherTools() []tool {
 // would install for themselves, so that dpkg runs once, and not beside the tests.
 func (o options) tools() []tool {
 	if o.all {
-		return slices.Concat(testTools(), clientTools(), workerTools(), pageTools(), releaseTools())
+		return slices.Concat(testTools(), clientTools(), workerTools(), pageTools(), releaseTools(), []tool{debootstrapTool()})
 	}
 	if o.everyTest() || o.bench {
 		return append(testTools(), venvTool())
@@ -125,11 +125,11 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		out = &shared{to: out}
 		downloading.Go(func() { downloadErr = o.downloadForBackground(ctx, out) })
 		if o.gate {
-			err = errors.Join(installRabbitMQ42(ctx, out), installGeckodriver(ctx, out))
+			err = errors.Join(installRabbitMQ42(ctx, out), installCondaTools(ctx, out, geckodriverTool()))
 		}
 		if o.everyBroker() {
 			err = errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),
-				installPowerShell(ctx, out), installGeckodriver(ctx, out))
+				installCondaTools(ctx, out, condaTools()...))
 		}
 		downloading.Wait()
 		return errors.Join(err, downloadErr)

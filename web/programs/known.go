@@ -19,10 +19,8 @@ func describe(name string) program {
 	case "rabbitmq-server":
 		conda := filepath.Join(os.Getenv("CONDA_PREFIX"), "/lib/rabbitmq/sbin", name)
 		return program{[]string{"/usr/lib/rabbitmq/bin/" + name, name, conda}, checkRabbitMQ}
-	case "pwsh":
-		return program{candidates: fromConda(name, PowerShellPrefix)}
-	case "geckodriver":
-		return program{candidates: fromConda(name, GeckodriverPrefix)}
+	case "kubectl": // one on PATH may be too old for the API server
+		return program{candidates: preferConda(name)[:1]}
 	case "firefox-esr":
 		return program{[]string{name, "firefox"}, rejectSnap}
 	case "epmd":
@@ -41,7 +39,7 @@ func describe(name string) program {
 	case "php-amqplib":
 		return program{[]string{"php"}, probe("cannot load it", "-r", "require 'PhpAmqpLib/autoload.php';")}
 	}
-	return program{candidates: []string{name}}
+	return program{candidates: preferConda(name)}
 }
 
 // withKegs adds the places of a Homebrew formula that is not linked into PATH.
