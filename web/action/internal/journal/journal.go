@@ -31,6 +31,21 @@ const Format = 1
 // At returns the journal in a directory, which need not exist yet.
 func At(disk durable.FS, dir string) Journal { return Journal{disk, dir} }
 
+// OnDisk is At for the operating system's files. What root writes into another account's journal belongs to that
+// account, and root follows no link out of such a journal.
+func OnDisk(dir string) Journal { return At(diskOf(dir), dir) }
+
+// LacksRecords reports whether dir is known to be neither a journal nor an action. It opens no file, so root may ask
+// this of a path that OnDisk would refuse, such as a user's link to a directory of histories.
+func LacksRecords(dir string) bool {
+	ids, err := durable.OS{}.Subdirs(dir)
+	mayHaveRecord := func(id string) bool {
+		_, err := os.Lstat(filepath.Join(dir, id, RecordFile))
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	return err == nil && !mayHaveRecord(".") && !slices.ContainsFunc(ids, mayHaveRecord)
+}
+
 // Dir returns its directory.
 func (j Journal) Dir() string { return j.dir }
 
@@ -143,6 +158,20 @@ func (j Journal) ReadRecord(id string, record any) error {
 		return fmt.Errorf("%s is damaged", path)
 	}
 	return nil
+}
+
+// OriginalsPath returns the file with an action's messages, for a reader that opens it by name. It fails where the
+// journal itself would refuse that file. If the file is missing, the reader says so.
+func (j Journal) OriginalsPath(id string) (string, error) {
+	path := filepath.Join(j.dir, id, OriginalsFile)
+	f, err := j.disk.OpenFile(path, os.O_RDONLY)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return path, nil
+	case err != nil:
+		return "", err
+	}
+	return path, f.Close()
 }
 
 // IDs returns the names of the directories that may be actions.
