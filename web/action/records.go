@@ -11,10 +11,9 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/web/action/internal/journal"
-	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
-func onDisk(dir string) journal.Journal { return journal.At(durable.OS{}, dir) }
+func onDisk(dir string) journal.Journal { return journal.OnDisk(dir) }
 
 func readRecord(j journal.Journal, id string) (r Record, err error) {
 	err = j.ReadRecord(id, &r)
@@ -86,6 +85,16 @@ func findRecord(j journal.Journal, id string) (Record, error) {
 	return Record{}, UsageError(fmt.Sprintf("the journal %s has no action %q; headerglass journal lists them", j.Dir(), id))
 }
 
+// CreateJournal creates a journal unless it exists, and fails if an action could not write to it.
+func CreateJournal(dir string) error {
+	plan, err := onDisk(dir).Stage()
+	if err != nil {
+		return err
+	}
+	plan.Close()
+	return nil
+}
+
 // List returns the actions of a journal, the oldest first. Those that cannot be read are in the error.
 func List(dir string) (records []Record, err error) { return listRecords(onDisk(dir)) }
 
@@ -132,6 +141,10 @@ func Counts(dir, id string) (acted, putBack int, err error) {
 // Originals returns the files with the messages of a journal, or of one action in it, by the actions' ids.
 // It is empty if dir is neither.
 func Originals(dir string) (files map[string]string, err error) {
+	if journal.LacksRecords(dir) {
+		return nil, nil
+	}
+
 	records, err := List(dir)
 	parent := filepath.Dir(filepath.Clean(dir))
 	if own, notOne := readRecord(onDisk(parent), filepath.Base(dir)); !errors.Is(notOne, fs.ErrNotExist) {
@@ -141,7 +154,12 @@ func Originals(dir string) (files map[string]string, err error) {
 	}
 	files = map[string]string{}
 	for _, r := range records {
-		files[r.ID] = filepath.Join(dir, r.ID, journal.OriginalsFile)
+		path, refused := onDisk(dir).OriginalsPath(r.ID)
+		if refused != nil {
+			err = errors.Join(err, refused)
+			continue
+		}
+		files[r.ID] = path
 	}
 	return files, err
 }
