@@ -7,6 +7,9 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/headerglass/headerglass/web/internal/peer"
 )
@@ -44,13 +47,24 @@ func (s *Server) refuseOtherAccounts(next http.Handler) http.Handler {
 		return next
 	}
 
+	reminder := &rate.Sometimes{Interval: time.Minute} // any local account could fill the log otherwise
 	return s.handle(func(w http.ResponseWriter, r *http.Request) error {
 		if s.fromOtherAccount(r) {
 			if found, _ := s.route(r); !found.monitored {
+				s.logOtherAccount(r, reminder)
 				return errAccount
 			}
 		}
 		next.ServeHTTP(w, r)
 		return nil
 	})
+}
+
+// logOtherAccount repeats the remedy for the administrator, who does not see the 403. A peer that has gone is refused
+// too, but may well have been the page's own account.
+func (s *Server) logOtherAccount(r *http.Request, reminder *rate.Sometimes) {
+	lookUp, _ := r.Context().Value(peerKey{}).(func() (int, error))
+	if uid, err := lookUp(); err == nil {
+		reminder.Do(func() { s.logger.Warn("another local account was refused", "uid", uid, "hint", s.cfg.Remedies.Account) })
+	}
 }

@@ -1,7 +1,9 @@
 package web
 
 import (
+	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,11 +15,12 @@ import (
 )
 
 // serveAccounts starts a page for one account, and returns a function that sends it a request from this one.
-func serveAccounts(t *testing.T, uid int) func(method, path string) (status int, body string) {
+func serveAccounts(t *testing.T, uid int, log io.Writer) func(method, path string) (status int, body string) {
 	t.Helper()
 	site, err := New(Config{
 		Sources:  []sources.Source{{Name: "payroll", Archive: archive.New(archive.Config{})}},
 		Accounts: []int{uid}, Remedies: Remedies{Account: "add logins"},
+		Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +50,7 @@ func serveAccounts(t *testing.T, uid int) func(method, path string) (status int,
 }
 
 func TestOtherAccountsAreRefused(t *testing.T) {
-	own, other := serveAccounts(t, os.Geteuid()), serveAccounts(t, os.Geteuid()+1)
+	own, other := serveAccounts(t, os.Geteuid(), io.Discard), serveAccounts(t, os.Geteuid()+1, io.Discard)
 	if status, _ := own("GET", "/"); status != http.StatusOK {
 		t.Errorf("its own account gets %d", status)
 	}
@@ -68,5 +71,19 @@ func TestOtherAccountsAreRefused(t *testing.T) {
 		if _, body := other("GET", path+"?"+strings.Repeat("x", maxTargetBytes)); strings.Contains(body, "<html") {
 			t.Errorf("%s: another account gets an error page", path)
 		}
+	}
+}
+
+func TestRefusedAccountIsLoggedOnceWithTheRemedy(t *testing.T) {
+	var log strings.Builder
+	t.Run("until the page is closed", func(t *testing.T) {
+		other := serveAccounts(t, os.Geteuid()+1, &log)
+		other("GET", "/")
+		other("GET", "/api/messages")
+	})
+
+	want := fmt.Sprintf(`level=WARN msg="another local account was refused" uid=%d hint="add logins"`, os.Geteuid())
+	if strings.Count(log.String(), want) != 1 {
+		t.Errorf("got the log %s, want one line with %s", log.String(), want)
 	}
 }
