@@ -113,6 +113,12 @@ func (f *explorerFlags) protect(ctx context.Context, page *web.Config, log *slog
 	return tlsConfig, nil
 }
 
+// accountRemedy is for an account that localAccounts leaves out. Whoever runs the unit has no command line to add to.
+const accountRemedy = "to admit people, start it with logins (--auth-file, --token-file or --oidc-issuer). " +
+	"A proxy needs --trusted-proxy and --allow-host; without logins, either admits every local account, as --allow-anonymous does. " +
+	"For the systemd unit, the lines in /etc/headerglass/headerglass.conf are HEADERGLASS_AUTH_FILE=/etc/headerglass/users for people, " +
+	"and also HEADERGLASS_TRUSTED_PROXY=127.0.0.1/32 and HEADERGLASS_ALLOW_HOST=explorer.example.com for a proxy"
+
 // localAccounts returns the accounts that the page answers, or nil for all. Loopback keeps out other machines, but not
 // the other users of this one. A proxy runs under an account of its own, and its flags say that the page is for others.
 func (f *explorerFlags) localAccounts(env environment) []int {

@@ -236,7 +236,7 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 		NoExports:      f.NoExports,
 		Redacted:       f.Redact.value.String(),
 		Remedies: web.Remedies{
-			Account: "to share it, start it with logins (--auth-file, --token-file or --oidc-issuer), or with --allow-anonymous",
+			Account: accountRemedy,
 			Host:    "allow it with --allow-host",
 			Memory:  "raise --memory to keep more",
 			Paste:   "use headerglass decode for larger input",
