@@ -5,6 +5,7 @@ import (
 
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/action"
 )
 
 // pageActionFlags let the page change queues.
@@ -41,6 +42,13 @@ func (x exploration) openDesk(sup *supervisor.Supervisor, page *web.Config) (end
 	if x.journal == "" {
 		return func() {}
 	}
+
+	// The page is of use without actions, and they work as soon as the directory is mended.
+	if err := action.CreateJournal(x.journal); err != nil {
+		page.Logger.Error("actions will be refused: let this account write to the journal, or name another with --journal DIR",
+			"journal", x.journal, "error", err)
+	}
+
 	page.Actions = sup.Desk(x.journal)
 	page.Actions.TrialWait = x.trialWait
 	return page.Actions.Close
