@@ -38,6 +38,12 @@ nfpms:
     homepage: https://github.com/headerglass/headerglass
     description: An explorer for AMQP 0-9-1 message headers, byte for byte as they were delivered.
     section: net
+    scripts:
+      postinstall: cmd/headerglass/packaging/postinstall.sh
+    # That script needs useradd.
+    overrides:
+      deb: {dependencies: [passwd]}
+      rpm: {dependencies: [/usr/sbin/useradd]}
     contents:
       - {src: cmd/headerglass/packaging/headerglass.service, dst: /usr/lib/systemd/system/headerglass.service}
       - src: cmd/headerglass/packaging/headerglass.conf

@@ -25,7 +25,7 @@ func (f journalFlag) journalDir(env environment) (string, error) {
 		return f.Journal, nil
 	}
 
-	// systemd and the image name a state directory. A dynamic user has no home, and a container's home is the root.
+	// systemd and the image name a state directory. There, the home is the root directory, or there is none.
 	state := stateDir(env)
 	homeless := state == "" || (env.get("HOME") == "/" && state != env.get("XDG_STATE_HOME"))
 	if service := filepath.SplitList(env.get("STATE_DIRECTORY")); homeless && len(service) > 0 {
