@@ -1,8 +1,8 @@
 # The program, which has its own root certificates, and its notices. Build it in the root of a clone:
 #   docker build -f cmd/headerglass/packaging/Dockerfile -t headerglass .
 # For nodes of another architecture, such as from an Arm laptop, add --platform linux/amd64.
-# It writes only to /data, which has the journal of actions, and to /tmp, so the root may be read-only:
-#   docker run --read-only --tmpfs /tmp -v headerglass:/data -p 127.0.0.1:8080:8080 headerglass demo --listen 0.0.0.0:8080
+# It writes only to /data, which has the journal of actions, and to /tmp, so the root may be read-only.
+# static/manual/deployment.md has the commands that run it, and compose.yaml puts it beside RabbitMQ.
 
 # Any image with Go and a shell will do. With git, "headerglass version" names the commit.
 ARG GO_IMAGE=golang:1.26
