@@ -34,12 +34,13 @@ func releaseTools() []tool {
 		{"buildah", []string{"buildah"}, "the image"},
 		{"systemd", []string{"systemd-analyze"}, "the unit"},
 		{"rpm", []string{"rpm"}, "the rpm"},
+		debootstrapTool(),
 	}
 }
 
 // checkRelease builds everything that people install as a snapshot, publishes nothing, and looks
 // into it: all platforms are there, the packages hold what they should, the unit is fenced in, and
-// the image runs as nobody on a root that nothing can write to.
+// the image runs as nobody on a root that nothing can write to. Then it installs and uses them.
 func checkRelease(ctx context.Context, out io.Writer) error {
 	if err := installMissing(ctx, out, policyFile, releaseTools()); err != nil {
 		return err
@@ -55,13 +56,20 @@ func checkRelease(ctx context.Context, out io.Writer) error {
 	if err := run(ctx, out, env, program, strings.Fields(releaseArgs)...); err != nil {
 		return err
 	}
+	dir, err := os.MkdirTemp("", "image")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	store := imageStore(dir)
 	return errors.Join(
 		checkArchives(),
 		checkPackages(ctx),
 		checkVersionAndNotices(ctx),
 		run(ctx, out, nil, "systemd-analyze", "security", "--offline=yes", "--no-pager", "--threshold=15",
 			"cmd/headerglass/packaging/headerglass.service"),
-		checkImage(ctx, out),
+		store.checkImage(ctx, out),
+		checkInMachine(ctx, out, store.archive()),
 	)
 }
 

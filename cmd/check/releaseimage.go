@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -29,28 +30,24 @@ func (s imageStore) buildah(ctx context.Context, out io.Writer, args ...string) 
 	return run(ctx, out, nil, "buildah", append(store, args...)...)
 }
 
-// checkImage builds the image as the manual says, and starts the program in it.
-func checkImage(ctx context.Context, out io.Writer) error {
-	dir, err := os.MkdirTemp("", "image")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	store := imageStore(dir)
+// archive is where checkImage leaves the image.
+func (s imageStore) archive() string { return filepath.Join(string(s), "image.tar") }
 
-	mounts, err := store.makeGoImage(ctx, out)
+// checkImage builds the image as the manual says, and starts the program in it.
+func (s imageStore) checkImage(ctx context.Context, out io.Writer) error {
+	mounts, err := s.makeGoImage(ctx, out)
 	if err != nil {
 		return err
 	}
 	build := []string{"bud", "--isolation", "chroot", "--pull=false", "--build-arg", "GO_IMAGE=" + goImage}
-	if err := store.buildah(ctx, out, slices.Concat(build, mounts, strings.Fields(imageArgs))...); err != nil {
+	if err := s.buildah(ctx, out, slices.Concat(build, mounts, strings.Fields(imageArgs))...); err != nil {
 		return err
 	}
 
-	if err := store.checkUser(ctx); err != nil {
+	if err := errors.Join(s.checkUser(ctx), s.checkContainer(ctx, out)); err != nil {
 		return err
 	}
-	return store.checkContainer(ctx, out)
+	return s.buildah(ctx, out, "push", "--quiet", imageName, "docker-archive:"+s.archive()+":"+imageName)
 }
 
 // makeGoImage makes a stand-in for the image golang, without a registry. It is empty but for links, and gets this
