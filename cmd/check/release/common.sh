@@ -121,8 +121,9 @@ strangers() { find $state/ ! -user headerglass -o ! -group headerglass; }
 # forget removes what an installation has left, so that the next scenario finds a new machine.
 forget() {
 	systemctl disable --now --quiet headerglass
-	rm -rf /etc/headerglass/* $state
+	find /etc/headerglass -type f ! -path $settings -delete # or dpkg warns of them
 	"$@" >/dev/null
+	rm -rf /etc/headerglass $state
 	userdel headerglass
 	systemctl daemon-reload
 	expect '' getent group headerglass
