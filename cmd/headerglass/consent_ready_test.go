@@ -20,6 +20,7 @@ func TestNodeCompatWaitingForConsentIsReady(t *testing.T) {
 	a.filled("limited.dlq", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}, 3)
 	api := "--management=" + a.management
 	const pattern = "--queue=*.dlq"
+	untagged, _ := a.limitedUser(".*", ".*")
 
 	type waitingSource struct {
 		args []string
@@ -29,6 +30,7 @@ func TestNodeCompatWaitingForConsentIsReady(t *testing.T) {
 		{[]string{"--exchange=shop", api}, "--accept mandatory"},
 		{[]string{"--exchange=shop"}, "--accept mandatory"},
 		{[]string{"--exchange=shop", "--management=off"}, "--accept mandatory"},
+		{[]string{"--exchange=shop", api, "--amqp-user", untagged, "--amqp-password=made-up"}, "--accept mandatory"},
 		{[]string{"--exchange=billing", api}, "--accept alternate-exchange"},
 	}
 	if !a.freeRequeue {

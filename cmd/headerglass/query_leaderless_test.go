@@ -103,3 +103,22 @@ func TestNodeCompatABareCountFailsWithoutALeader(t *testing.T) {
 		t.Errorf("--dead-letters: exit code %d, want the queue named as not read: %s%s", code, out, errs)
 	}
 }
+
+// The listing of a queue whose only member has stopped keeps the state and the depth of its last report.
+func TestNodeCompatDeadLettersWithAStoppedMemberAreNotSkipped(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("orders.dlq", amqp.Table{"x-queue-type": "quorum"}, 3)
+	eventual(t, "the API has the depth", func() bool {
+		listing, _ := getWhole(strings.Replace(a.management, "//", "//guest:guest@", 1) + "/api/queues/" + a.vhost)
+		return strings.Contains(listing, `"messages_ready":3`)
+	})
+	member := "quorum_queues, {'" + a.vhost + "_orders.dlq', node()}"
+	a.node.Eval(t, "ra:stop_server("+member+").")
+	defer a.node.Eval(t, "ra:restart_server("+member+").") // or the virtual host could not be deleted
+
+	code, out, errs := runCLI(t, "", "query", "--count", "--dead-letters", "--amqp", a.url, "--management", a.management)
+	if code == exitOK || !strings.Contains(errs, `"orders.dlq"`) {
+		t.Errorf("exit code %d, want the queue named as not read: %s%s", code, out, errs)
+	}
+}

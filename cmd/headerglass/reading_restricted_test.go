@@ -106,6 +106,27 @@ func TestNodeCompatARestrictedUserLeavesTheQueueWhole(t *testing.T) {
 	}
 }
 
+func TestNodeCompatARestrictedActionMarksAtMostOneUrgentArrival(t *testing.T) {
+	t.Parallel()
+	const n, arrivals = 3000, 200
+	r := startRestricted(t, ".*")
+	r.filled("orders.dlq", amqp.Table{"x-max-priority": int32(5)}, n, withQuarter)
+
+	code, said := r.afterThePlanOf("delete", "--queue=orders.dlq|--q=quarter = 1|"+strings.Join(r.login, "|"), func() {
+		r.put("", "orders.dlq", n, n+arrivals, func(m *amqp.Publishing) { m.Priority = 5 })
+		r.untilWaiting(t, "orders.dlq", arrivals)
+	})
+	if code != exitOK {
+		t.Fatalf("exit code %d: %s", code, said)
+	}
+
+	urgent := bodiesUpTo(n+arrivals, func(i int) bool { return i >= n })
+	left := r.expect("orders.dlq", urgent+" "+bodiesUpTo(n, func(i int) bool { return i%4 != 1 }))
+	if i := slices.IndexFunc(left[1:arrivals], func(d amqp.Delivery) bool { return d.Redelivered }); i >= 0 {
+		t.Errorf("arrival %d is marked", i+1)
+	}
+}
+
 func TestNodeCompatAReadBesideAnotherGetterIsIncomplete(t *testing.T) {
 	t.Parallel()
 	const n = 600

@@ -339,7 +339,8 @@ func notes(s source.Status) (list []statusNote) {
 // TroubleWords say since when something is wrong and what comes next, in the zone of now.
 func TroubleWords(s source.Status, now time.Time) string {
 	var words []string
-	if !s.Since.IsZero() {
+	ofOtherSources := s.Sources > 1 && StateClass(s.State) == "good" // a summary has the state of those that read
+	if !s.Since.IsZero() && !ofOtherSources {
 		w := " " + s.State.String() + " since " + s.Since.In(now.Location()).Format("15:04:05 ") + kit.ZoneOffset(now.Location(), s.Since)
 		if r := kit.Relative(s.Since, now); r != "" {
 			w += " (" + r + ")"

@@ -80,6 +80,9 @@ func TestSafety(t *testing.T) {
 }
 
 func TestTroubleWords(t *testing.T) {
+	if got := TroubleWords(source.Status{Sources: 3, State: source.Consuming, Since: viewtest.Now}, viewtest.Now); got != "" {
+		t.Errorf("one source's trouble is dated by the others: %s", got)
+	}
 	for _, tt := range []struct {
 		name string
 		in   time.Duration

@@ -23,16 +23,18 @@ type holder struct {
 	use  func(context.Context, action.Held) error
 	into *heldWriter
 
-	s            *session
-	kind         unacked.Kind
-	set          *unacked.Set
-	ch           *heldChannel // the latest
-	stepper      *stepper
-	layout       *unacked.Layout
-	steps        int // of reading
-	refetched    int // deliveries of messages that were held before
-	channels     []*heldChannel
-	channelLimit string // why there are no more
+	s         *session
+	kind      unacked.Kind
+	set       *unacked.Set
+	ch        *heldChannel // the latest
+	stepper   *stepper
+	layout    *unacked.Layout
+	steps     int // of reading
+	refetched int // deliveries of messages that were held before
+	// mayBeOvertaken says that messages were ready before a refetch. They come first if their priority is higher.
+	mayBeOvertaken bool
+	channels       []*heldChannel
+	channelLimit   string // why there are no more
 	// lose ends the context of reading and of use.
 	lose     context.CancelCauseFunc
 	watching sync.WaitGroup

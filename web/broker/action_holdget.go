@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -34,30 +35,49 @@ func (h *holder) getAtOnce(n int) error {
 // Alone implements unacked.Fetcher.
 func (h *holder) Alone() (bool, error) {
 	q, err := h.ch.count(false)
-	if errors.Is(err, errNotCounted) {
+	uncounted := errors.Is(err, errNotCounted)
+	h.mayBeOvertaken = uncounted || q.Messages > 0
+	if uncounted {
 		return true, nil
 	}
 	return q.Consumers == 0, err
 }
 
 // Refetch implements unacked.Fetcher.
-func (h *holder) Refetch(n int) (got int, err error) {
+func (h *holder) Refetch(n int) (got int, arrivals bool, err error) {
 	before := h.into.held()
 	to := h.into.to
-	h.into.reopen(blindWriter{to})
-	err = h.getAtOnce(n)
+	blind := &blindWriter{Writer: to}
+	h.into.reopen(blind)
+
+	if h.mayBeOvertaken { // then only one arrival is marked
+		h.mayBeOvertaken = false
+		err = h.getAtOnce(1)
+		n--
+	}
+	if err == nil && !blind.arrivals.Load() {
+		err = h.getAtOnce(n)
+	}
 	h.into.reopen(to)
 	h.into.close()
 
 	got = h.into.held() - before
 	h.refetched += got
-	return got, err
+	return got, blind.arrivals.Load(), err
 }
 
 // blindWriter keeps deliveries from the action.
-type blindWriter struct{ action.Writer }
+type blindWriter struct {
+	action.Writer
+	arrivals atomic.Bool
+}
 
-func (blindWriter) Begin(*wire.Delivery, time.Time) {}
-func (blindWriter) Body([]byte)                     {}
-func (blindWriter) Commit() uint64                  { return 0 }
-func (blindWriter) Abort()                          {}
+func (w *blindWriter) Begin(d *wire.Delivery, _ time.Time) {
+	if !d.Redelivered {
+		w.arrivals.Store(true)
+	}
+}
+
+func (*blindWriter) Body([]byte)    {}
+func (*blindWriter) Commit() uint64 { return 0 }
+func (*blindWriter) Abort()         {}

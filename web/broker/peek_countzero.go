@@ -3,9 +3,12 @@ package broker
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/internal/routing"
@@ -20,7 +23,7 @@ import (
 // where the management API leaves a doubt, and only on a dead-letter queue.
 func (s *session) confirmZero(ctx context.Context) (amqp.Queue, *Error) {
 	c := s.c
-	switch c.api().Leadership(ctx, s.queue) {
+	switch c.api().Leadership(ctx, c.dialer.VHost(), s.queue) {
 	case management.LeaderOfEmptyQueue:
 		return s.countSettled(ctx) // the leader may be newer than the first count
 	case management.NoLeader:
@@ -70,6 +73,27 @@ func (s *session) countSubscribed(ctx context.Context) (q amqp.Queue, e *Error) 
 	q.Messages += asCount(s.sink.arrived.Load())
 	q.Consumers = max(q.Consumers-1, 0)
 	return q, nil
+}
+
+// doubtZeros makes the depth of the dead-letter queues without a leader unknown, so that a search does not skip them.
+func (l *Lister) doubtZeros(ctx context.Context, counter *depthCounter, host *deadletters.VHost, listed []source.Queue) {
+	for i := range host.Queues {
+		q := &host.Queues[i]
+		isZero := q.Type == "quorum" && q.Ready == 0 && q.Consumers == 0
+		if isZero && host.HoldsDeadLetters(*q) && l.lacksLeader(ctx, host.Name, listed[i]) {
+			q.DepthUnknown = true
+			counter.backlogs[q.Name] = backlogOf(*q, host.Orders[q.Name], counter.backlogs[q.Name].Counted)
+		}
+	}
+}
+
+// lacksLeader costs a request only where the listing does not agree with the zero. Its state can be that of the last report.
+func (l *Lister) lacksLeader(ctx context.Context, vhost string, listed source.Queue) bool {
+	if slices.Contains([]string{"down", "minority", "noproc", "timeout"}, listed.State) {
+		return true
+	}
+	agrees := listed.Depth() == 0 && !listed.DepthUnknown
+	return !agrees && l.api().Leadership(ctx, vhost, listed.Name) == management.NoLeader
 }
 
 func (s *session) errNoLeader(why string, cause error) *Error {

@@ -41,7 +41,7 @@ func (c *Consumer) check(f *preflight.Facts) *Error {
 	})
 	mayLearn := c.api() != nil || (c.cfg.Mode == source.Copy && c.initial.seeks())
 	if onlyUnknown && mayLearn {
-		apiFails := c.api() != nil && c.status.snapshot().Management != ""
+		apiFails := c.api() != nil && c.status.managementIsDown()
 		return &Error{Kind: KindPrecondition, Msg: result.Refusal, awaitsConsent: c.awaitsConsent(result) && !apiFails}
 	}
 	unconsented := slices.ContainsFunc(result.Refused(), func(f source.Finding) bool { return needsConsent(f.Risk) })

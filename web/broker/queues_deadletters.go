@@ -128,6 +128,7 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 			heldHere = l.awaitIdle(ctx, counter, &host, listed)
 		}
 		counter.recountEmpty(&host)
+		l.doubtZeros(ctx, counter, &host, listed)
 
 		for _, q := range host.Queues {
 			q.HoldsDeadLetters = host.HoldsDeadLetters(q) || heldHere[q.Name]

@@ -75,13 +75,8 @@ func (c *depthCounter) count(q *source.Queue) {
 	}
 	q.Ready = int64(declared.Messages)
 	q.Consumers = declared.Consumers
-	q.DepthUnknown = declared.Messages == 0 && declared.Consumers == 0 && lacksLeader(q)
+	q.DepthUnknown = false
 	q.ConsumersUnknown = false
-}
-
-// lacksLeader goes by the state that the API has listed. The queue's count of 0 is then made up: see confirmZero.
-func lacksLeader(q *source.Queue) bool {
-	return q.Type == "quorum" && slices.Contains([]string{"down", "minority", "noproc", "timeout"}, q.State)
 }
 
 func (c *depthCounter) countBacklog(host *deadletters.VHost, i int) {

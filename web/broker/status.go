@@ -12,6 +12,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
@@ -42,8 +43,10 @@ type tracker struct {
 
 	read       reading.LastRead
 	readCounts bool // another read would count as a delivery
-	follows    bool // the session holds nothing between its passes
-	lent       bool // to an action
+
+	managementDown bool
+	follows        bool // the session holds nothing between its passes
+	lent           bool // to an action
 }
 
 func newTracker(c *Consumer) *tracker {
@@ -441,6 +444,14 @@ func (t *tracker) managementFailed(err error) {
 		t.log.WarnContext(managementLogContext(err), sentence)
 	}
 	t.s.Management = sentence
+	t.managementDown = err != nil && !management.IsRefusal(err)
+}
+
+// managementIsDown is false for an API that refuses the user, which is a setting and no outage.
+func (t *tracker) managementIsDown() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.managementDown
 }
 
 // rabbitMQ reports whether the broker is RabbitMQ of this version or a later one.

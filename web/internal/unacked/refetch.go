@@ -9,8 +9,9 @@ package unacked
 type Fetcher interface {
 	// Alone reports whether the queue seems to have no consumer, which a fetch would compete with.
 	Alone() (bool, error)
-	// Refetch takes up to n messages that the action is not shown, and returns how many have arrived.
-	Refetch(n int) (got int, err error)
+	// Refetch takes up to n messages that the action is not shown, and returns how many have arrived. arrivals reports
+	// that one of them had never been delivered.
+	Refetch(n int) (got int, arrivals bool, err error)
 }
 
 const (
@@ -37,13 +38,14 @@ func (s *Set) refetchThrough(last int) error {
 	l.passingAcks = 0
 
 	alone, err := s.fetcher.Alone()
-	for alone && err == nil && l.settledThrough < last {
+	for alone && s.fetcher != nil && err == nil && l.settledThrough < last {
 		err = s.refetchNext(min(last, l.settledThrough+refetchBlock))
 	}
 	return err
 }
 
-// refetchNext can get fewer messages or other ones, as after an expiry. They are requeued with the rest in any case.
+// refetchNext ends all refetching unless the block has come back. Another client may have taken of it, and would get
+// every further block before the earlier ones. Or arrivals have a higher priority, and each would be marked.
 func (s *Set) refetchNext(last int) error {
 	n, err := s.lanes[0].requeueNext(s.kind, last)
 	s.requeued += n
@@ -51,8 +53,11 @@ func (s *Set) refetchNext(last int) error {
 		return err
 	}
 
-	got, err := s.fetcher.Refetch(n)
+	got, arrivals, err := s.fetcher.Refetch(n)
 	s.Add("", got, false)
 	s.requeued -= got
+	if got < n || arrivals {
+		s.fetcher = nil
+	}
 	return err
 }

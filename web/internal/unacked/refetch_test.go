@@ -5,25 +5,24 @@ import (
 	"testing"
 )
 
-// fetchingQueue gives a walkingChannel its requeued messages again, except for those that expire.
+// fetchingQueue gives a walkingChannel its requeued messages again, except for those that another client takes.
 type fetchingQueue struct {
-	ch                *walkingChannel
-	lastTag           uint64
-	fetched, expiring int
-	hasConsumer       bool
+	ch                     *walkingChannel
+	lastTag                uint64
+	fetched, taken         int
+	hasConsumer, overtaken bool
 }
 
 func (q *fetchingQueue) Alone() (bool, error) { return !q.hasConsumer, nil }
 
-func (q *fetchingQueue) Refetch(n int) (int, error) {
-	expired := min(n, q.expiring)
-	q.expiring -= expired
-	for range n - expired {
+func (q *fetchingQueue) Refetch(n int) (got int, arrivals bool, err error) {
+	got = max(n-q.taken, 0)
+	for range got {
 		q.lastTag++
 		q.ch.unsettled = append(q.ch.unsettled, q.lastTag)
 		q.fetched++
 	}
-	return n - expired, nil
+	return got, q.overtaken, nil
 }
 
 func TestRefetch(t *testing.T) {
@@ -32,14 +31,15 @@ func TestRefetch(t *testing.T) {
 	aQuarter := func(int) bool { return random.IntN(4) == 0 }
 
 	for name, c := range map[string]struct {
-		chosen    func(int) bool
-		queue     fetchingQueue
-		meanBytes int
-		refetches bool
+		chosen           func(int) bool
+		queue            fetchingQueue
+		meanBytes        int
+		refetches, stops bool
 	}{
 		"a quarter":         {chosen: aQuarter, meanBytes: 1000, refetches: true},
 		"the tail":          {chosen: func(i int) bool { return i > n-3000 }, refetches: true},
-		"with expiry":       {chosen: aQuarter, queue: fetchingQueue{expiring: 100}, refetches: true},
+		"one is taken":      {chosen: aQuarter, queue: fetchingQueue{taken: 1}, refetches: true, stops: true},
+		"overtaken":         {chosen: aQuarter, queue: fetchingQueue{overtaken: true}, refetches: true, stops: true},
 		"a few":             {chosen: func(i int) bool { return i%400 == 0 }},
 		"all":               {chosen: func(int) bool { return true }},
 		"large messages":    {chosen: aQuarter, meanBytes: 1 << 20},
@@ -58,11 +58,14 @@ func TestRefetch(t *testing.T) {
 		if refetched := q.fetched > 0; refetched != c.refetches || q.fetched > n {
 			t.Errorf("%s: %d messages were fetched again, want refetches to be %t", name, q.fetched, c.refetches)
 		}
-		if c.refetches && walked > 250*n {
+		if c.stops && q.fetched > refetchBlock {
+			t.Errorf("%s: %d messages were fetched again, want one block", name, q.fetched)
+		}
+		if c.refetches && !c.stops && walked > 250*n {
 			t.Errorf("%s: %d steps for each message, want at most 250", name, walked/n)
 		}
-		if set.Requeued() != c.queue.expiring {
-			t.Errorf("%s: %d messages were left to the queue, want %d", name, set.Requeued(), c.queue.expiring)
+		if set.Requeued() != c.queue.taken {
+			t.Errorf("%s: %d messages were left to the queue, want %d", name, set.Requeued(), c.queue.taken)
 		}
 	}
 }

@@ -26,10 +26,10 @@ type quorumState struct {
 }
 
 // Leadership is unknown for a nil Client, and if the request fails.
-func (m *Client) Leadership(ctx context.Context, queue string) Leadership {
+func (m *Client) Leadership(ctx context.Context, vhost, queue string) Leadership {
 	var q quorumState
 	query := WithTotals(url.Values{"columns": {"leader,members,online,messages_ready"}})
-	if m == nil || m.Get(ctx, query, &q, "the queue", "queues", m.Dialer.VHost(), queue) != nil {
+	if m == nil || m.Get(ctx, query, &q, "the queue", "queues", vhost, queue) != nil {
 		return LeaderUnknown
 	}
 	return q.leadership()
