@@ -72,6 +72,7 @@ func (s *Server) serveExport(f export.Format) handler {
 			if err != nil {
 				return err
 			}
+			covered = req.View.Now().CoverageAfterScan(req.Query, covered)
 			selected := export.Selection{
 				Filter:     req.Query.Filter,
 				Dialect:    req.Query.Dialect,

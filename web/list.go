@@ -110,6 +110,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	p.Links.State.Before = cmp.Or(req.SortedPage, req.Before)
 	s.showWindow(ctx, &p, &req, &w)
 	err = s.showSummary(ctx, &p, req, w.found)
+	p.Broker = req.View.StatusAfterScan(p.Broker)
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = s.exportForms(&p.List, req.View.SureBodyLimit()), s.cfg.ExportLimit
 	}

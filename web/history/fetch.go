@@ -84,7 +84,7 @@ func (s *History) openSealed(first uint64) (l *sealedFile, f file, x index, err 
 		return nil, nil, x, archive.ErrEvicted
 	}
 	lost := Damage{File: l.name, Bytes: l.size, First: l.first, Lost: l.messages}
-	if f, err = s.disk.view(l.name); err != nil {
+	if f, err = s.viewSealed(l); err != nil {
 		if !s.dropped(l) {
 			lost.Missing = errors.Is(err, fs.ErrNotExist)
 			lost.unopened = !lost.Missing
@@ -102,6 +102,18 @@ func (s *History) openSealed(first uint64) (l *sealedFile, f file, x index, err 
 		}
 	}
 	return l, f, x, nil
+}
+
+// viewSealed opens a segment file. It returns [archive.ErrEvicted] if another process's retention has deleted it.
+func (s *History) viewSealed(l *sealedFile) (file, error) {
+	f, err := s.disk.view(l.name)
+	if err != nil && s.readOnly {
+		s.followRetention()
+		if s.dropped(l) {
+			return nil, archive.ErrEvicted
+		}
+	}
+	return f, err
 }
 
 // dropped reports whether a file is none of the history any more.
@@ -224,7 +236,7 @@ func (s *History) Rest(seq uint64, from int64, w io.Writer) error {
 	if skip < 0 {
 		return archive.ErrEvicted
 	}
-	f, err := s.disk.view(l.name)
+	f, err := s.viewSealed(l)
 	if err != nil {
 		return err
 	}

@@ -147,6 +147,9 @@ func (c *redactionCheck) sealedFiles() (uint64, error) {
 			c.cfg.Logger.Info("checking stored messages for values to redact", "folder", c.dir)
 		}
 		_, opened, x, err := c.openSealed(f.first)
+		if errors.Is(err, archive.ErrEvicted) {
+			continue // it will not be loaded
+		}
 		if err != nil {
 			return 0, err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"math"
 	"slices"
 	"time"
 
@@ -144,6 +145,39 @@ func (s *History) dropSealed(f *sealedFile, reason string) error {
 	}
 	_ = s.dropIndexOf(f) // keepIndexed tries again
 	return nil
+}
+
+// followRetention evicts from a read-only history the segments that the writer has deleted since it was opened.
+// Retention deletes the oldest file first, so a file that is missing after an older one is left to be reported as damage.
+func (s *History) followRetention() {
+	s.dropping.Lock()
+	defer s.dropping.Unlock()
+
+	names, err := s.disk.names()
+	if err != nil {
+		return
+	}
+	oldestKept := uint64(math.MaxUint64)
+	for _, name := range names {
+		if first, ok := parseSealedName(name); ok {
+			oldestKept = min(oldestKept, first)
+		}
+	}
+
+	for f := s.oldestSealed(); f != nil && f.first < oldestKept; f = s.oldestSealed() {
+		// The archive is first: a query that no longer finds the file must see the eviction in its coverage.
+		if a := s.sealer.archive; a != nil {
+			a.Forget(f.last() + 1)
+		}
+
+		s.mu.Lock()
+		s.sealed = s.sealed[1:]
+		s.sealedBytes -= f.size
+		s.sealedMessages -= f.messages
+		s.stats.Dropped += f.messages
+		s.mu.Unlock()
+	}
+	s.measure()
 }
 
 // dropOldest deletes the oldest file, a log file if there is no segment file.

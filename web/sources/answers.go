@@ -76,6 +76,7 @@ func (v View) cover(
 	if !timedOutOrNil(err) {
 		return Coverage{}, err
 	}
+	covered = v.CoverageAfterScan(q, covered)
 	if err != nil {
 		covered.TimedOut(e.Scanned + e.Skipped + e.Answered)
 	}
@@ -103,7 +104,9 @@ func (v View) eachStored(ctx context.Context, filter *query.Filter, r scanReques
 	for r.Over != nil {
 		p, err := v.look(ctx, filter, r)
 		for i := 0; i < len(p.Messages) && err == nil; i++ {
-			err = do(p.Messages[i])
+			if m := p.Messages[i]; !v.deletedFromHistory(m) {
+				err = do(m)
+			}
 		}
 		r.Over = p.Next
 		if err != nil {
@@ -111,6 +114,11 @@ func (v View) eachStored(ctx context.Context, filter *query.Filter, r scanReques
 		}
 	}
 	return nil
+}
+
+// deletedFromHistory reports whether m is the empty placeholder of a message whose file was deleted after v was taken.
+func (v View) deletedFromHistory(m archive.Message) bool {
+	return m.Lost() && m.Seq() < v.members[v.of(m)].Archive.Snapshot().First()
 }
 
 // EvictedAfter counts the messages after a position that v no longer has.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/exportcomment"
 )
@@ -112,20 +113,61 @@ func (v View) CoverageOf(q Query) Coverage {
 	r, all := q.request(), Coverage{TotalKnown: true}
 	for i, snap := range v.snaps {
 		s := v.status(i)
+		first := firstReadable(snap, &s)
+		searched := s.Kept.Messages
 		var evicted uint64
 		// Evicted messages were received before the oldest stored one.
-		if snap.First() > 1 && (s.Kept.Oldest.IsZero() || !r.From.After(s.Kept.Oldest)) {
-			evicted = snap.First() - 1
+		if first > 1 && (s.Kept.Oldest.IsZero() || !r.From.After(s.Kept.Oldest)) {
+			evicted = first - 1
+			searched -= min(searched, first-snap.First())
 		}
 		s.Gaps = slices.DeleteFunc(slices.Clone(s.Gaps), func(g source.Gap) bool {
 			return !g.To.After(r.From) || (!r.To.IsZero() && !g.From.Before(r.To))
 		})
-		all.Add(sourceCoverage(&s, s.Kept.Messages, evicted))
+		all.Add(sourceCoverage(&s, searched, evicted))
 	}
 	if v.lacksQueues() {
 		all.Add(Coverage{Why: ShortWindow, Unlisted: true})
 	}
 	return all
+}
+
+// firstReadable returns the number from which on a scan of snap has found every message. A snapshot keeps memory that
+// is evicted after it was taken, but not the files that a history deletes.
+func firstReadable(snap archive.Snapshot, s *source.Status) uint64 {
+	if s.History == nil {
+		return snap.First()
+	}
+
+	evicted := s.Kept.Evicted
+	if readOnly := s.History.MaxBytes == 0; readOnly { // snap may be of a redacted copy, which never had those messages
+		evicted = max(evicted, s.History.Dropped)
+	}
+	return min(evicted, snap.Last()) + 1
+}
+
+// CoverageAfterScan corrects the coverage from before a scan, because a history learns that a file is deleted or
+// damaged only when it is read. Other changes, such as arrivals, say nothing about the answer.
+func (v View) CoverageAfterScan(q Query, before Coverage) Coverage {
+	after := v.CoverageOf(q)
+	lost := after.Why == ShortMemory || after.Why == ShortGap
+	if lost && (before.Why == "" || after.Searched < before.Searched) {
+		return after
+	}
+	return before
+}
+
+// StatusAfterScan is CoverageAfterScan for a page, which derives its coverage from the status.
+func (v View) StatusAfterScan(before source.Status) source.Status {
+	if before.History == nil {
+		return before
+	}
+
+	after := v.Status()
+	if after.Kept.Evicted > before.Kept.Evicted || (after.Unseen().Missed && !before.Unseen().Missed) {
+		return after
+	}
+	return before
 }
 
 // CoverageOfReading returns the coverage of an answer that has seen each message as it was delivered, where s
