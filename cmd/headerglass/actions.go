@@ -24,7 +24,7 @@ import (
 // confirm an action or change its extent, so most of them have none.
 type actionFlags struct {
 	journalFlag
-	Limit  int     `placeholder:"N" help:"Act on the first N messages only." env:"-"`
+	Limit  *int    `placeholder:"N" help:"Act on the first N messages only." env:"-"`
 	Rate   float64 `placeholder:"N" help:"Maximum messages per second; 0 for no limit." env:"-"`
 	DryRun bool    `help:"Print the plan, and change nothing."`
 	Yes    bool    `help:"Do not ask for confirmation. Required without a terminal." env:"-"`
@@ -208,7 +208,11 @@ func (f *actionFlags) act(
 		return errBrokerTarget
 	}
 	r.User = localUser()
-	r.Limit = f.Limit
+	if f.Limit != nil {
+		if err := r.SetLimit(*f.Limit); err != nil {
+			return usageError{err.Error()}
+		}
+	}
 	r.Rate = f.Rate
 	r.DryRun = f.DryRun
 	r.Unattended = f.Yes

@@ -140,10 +140,20 @@ type UsageError string
 
 func (e UsageError) Error() string { return string(e) }
 
+// SetLimit takes a limit that the user has given. It refuses 0, which a script's computed count can be, and which
+// would take every message.
+func (r *Request) SetLimit(n int) error {
+	if n < 1 {
+		return UsageError("the limit must be at least 1; leave it out to act on every selected message")
+	}
+	r.Limit = n
+	return nil
+}
+
 func (r *Request) check() error {
 	switch {
-	case r.Limit < 0 || r.Rate < 0:
-		return UsageError("the limit and the rate must not be negative")
+	case r.Rate < 0:
+		return UsageError("the rate must not be negative")
 	case r.Trial < 0 || r.Trial > actionplan.MaxNames || (r.Trial > 0 && r.Verb != Redrive):
 		return UsageError(fmt.Sprintf("only a redrive can have a trial, of 1 to %d messages", actionplan.MaxNames))
 	case r.TrialWait < 0 || r.TrialWait > maxTrialWait:

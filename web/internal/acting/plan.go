@@ -232,8 +232,8 @@ func readOptions(r *action.Request, form url.Values) (err error) {
 	if r.Verb == action.Delete {
 		r.To = ""
 	}
-	if r.Limit, err = strconv.Atoi(field("limit")); err != nil {
-		return action.UsageError("the limit must be a number of messages, such as 1000")
+	if err := readLimit(r, strings.TrimSpace(form.Get("limit"))); err != nil {
+		return err
 	}
 	if r.Rate, err = strconv.ParseFloat(field("rate"), 64); err != nil || math.IsNaN(r.Rate) || math.IsInf(r.Rate, 0) {
 		return action.UsageError("the rate must be a number of messages a second")
@@ -251,6 +251,17 @@ func readOptions(r *action.Request, form url.Values) (err error) {
 		return action.UsageError("trial_wait must be a duration, such as 30s")
 	}
 	return nil
+}
+
+func readLimit(r *action.Request, text string) error {
+	if text == "" {
+		return nil
+	}
+	n, err := strconv.Atoi(text)
+	if err != nil {
+		return action.UsageError("the limit must be a number of messages, such as 1000")
+	}
+	return r.SetLimit(n)
 }
 
 // formLines splits the values of a text area, whose lines a browser ends with CR LF. A program's value may have a bare
