@@ -3,6 +3,9 @@
 package main
 
 import (
+	"bytes"
+	"compress/zlib"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -50,6 +53,43 @@ func deadlineHasPassed(a *actingOn) {
 	a.act(exitOK, "redrive", "--all|--queue|dlq|--limit|1|--set|expires:longstr="+distantDeadline)
 	a.act(exitOK, "redrive", "--all|--queue|dlq|--unset|expires")
 	a.expectOnly(map[string]int{"orders": 2, "aside": 2})
+}
+
+// deadlineInTheBody has tasks of Celery's protocol 1, and other messages that only look like them.
+func deadlineInTheBody(a *actingOn) {
+	task := func(expires string) []byte {
+		return []byte(`{"task":"shop.order","id":"1","args":[{"expires":"2999-01-01"}],"kwargs":{},"expires":` + expires + `}`)
+	}
+	var packed bytes.Buffer
+	packer := zlib.NewWriter(&packed)
+	_, _ = packer.Write(task(strconv.Quote(pastDeadline)))
+	noError(a.t, packer.Close())
+
+	bodies := [][]byte{
+		packed.Bytes(), task(strconv.Quote(pastDeadline)), task(`""`),
+		task(strconv.Quote(distantDeadline)), task("null"), task(`"2020-W01-1"`),
+		[]byte(`{"task":"renew","id":"7","expires":"2020-01-01"}`), []byte(`{"id":"7","args":[],"expires":"2020-01-01"}`),
+	}
+	a.queue("dlq", nil)
+	a.queue("aside", nil)
+	a.queue("orders", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dlq"})
+	for i, body := range bodies {
+		a.put("", "orders", i, i+1, func(m *amqp.Publishing) {
+			m.ContentType = "application/json"
+			m.Body = body
+			if i == 0 {
+				m.Headers["compression"] = "application/x-gzip" // which Kombu calls zlib's format
+			}
+		})
+	}
+	a.take("orders", len(bodies), true)
+	a.untilWaiting(a.t, "dlq", len(bodies))
+
+	const expired = "instant($body.expires) < NOW()"
+	a.act(exitFailed, "redrive", "--all|--queue|dlq", "5 messages redriven.", "would crash", expired+"', move sets it aside, and delete removes it")
+	a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|orders|--unset|expires", "the deadline in its body has passed")
+	a.act(exitOK, "move", "--queue|dlq|--to|aside|-q|"+expired)
+	a.expectOnly(map[string]int{"orders": 5, "aside": 2, "dlq": 1})
 }
 
 // redriveAcrossDeadline lets the tasks 1, 2 and 4 of five expire while the plan waits. On a slow machine the plan

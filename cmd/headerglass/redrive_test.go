@@ -29,6 +29,7 @@ func TestNodeRedrive(t *testing.T) {
 		"inherited with the id":          inheritedWithTheID,
 		"poisoned on another topic":      poisonedOnAnotherTopic,
 		"a deadline has passed":          deadlineHasPassed,
+		"a deadline in the body":         deadlineInTheBody,
 		"a deadline after the plan":      deadlinePassesAfterThePlan,
 		"a deadline before the trial":    deadlinePassesBeforeTheTrial,
 		"forwarded unchanged":            forwardedUnchanged,

@@ -34,3 +34,28 @@ func TestWorkersCeleryDeadline(t *testing.T) {
 	w.stop(t)
 	a.expectOnly(nil)
 }
+
+func TestWorkersCeleryDeadlineInTheBody(t *testing.T) {
+	t.Parallel()
+	const each = 10
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("shop.dlq", nil)
+	a.exchange("shop.dlx", "fanout", "shop.dlq", "")
+	w := startWorker(t, pythonWorker("celery_worker.py"), a.url, []topology{{name: "shop"}})
+
+	for range each {
+		w.sendFailing(t, "shop", "expired/1")
+		w.sendFailing(t, "shop", "lasting/1")
+	}
+	w.expect(t, "shop failed", each)
+	a.expectOnly(map[string]int{"shop.dlq": 2 * each})
+	w.fix(t)
+
+	a.act(exitFailed, "redrive", "--all|--queue|shop.dlq|--to|shop.work", "10 messages cannot go", "the deadline in its body has passed")
+	w.expect(t, "shop succeeded", each)
+	a.expectOnly(map[string]int{"shop.dlq": each})
+
+	a.act(exitOK, "delete", "--queue|shop.dlq|-q|instant($body.expires) < NOW()")
+	w.stop(t)
+	a.expectOnly(nil)
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
@@ -17,12 +18,20 @@ import (
 // the rest after a trial.
 
 // readDeadline takes the deadline from the headers that are published, so it must follow the edits.
-func (out *outgoing) readDeadline() {
+func (out *outgoing) readDeadline(m archive.Message) {
 	table, _ := wire.ViewContentHeader(out.header).HeaderTable()
-	out.deadline = framework.Message{Headers: fieldtable.View(table, fieldtable.RabbitMQ())}.Deadline()
+	headers := fieldtable.View(table, fieldtable.RabbitMQ())
+	if out.deadline = (framework.Message{Headers: headers}).Deadline(); out.deadline == nil {
+		out.deadline = framework.BodyDeadline(m, headers)
+	}
 
 	switch d := out.deadline; {
 	case d == nil:
+	case d.BodyField != "" && d.Unreadable:
+		out.note(fmt.Sprintf("warning: the deadline in $body.%s cannot be read, so it is not checked; %s discards the message if it has passed",
+			d.BodyField, d.Framework))
+	case d.BodyField != "":
+		out.note(fmt.Sprintf("note: the body has a deadline, so %s discards what no worker starts in time", d.Framework))
 	case d.Unreadable:
 		out.note(fmt.Sprintf("warning: the deadline in header %q cannot be read, so it is not checked; %s discards the message if it has passed, "+
 			"and rejects it if it is not a time; --unset %[1]s removes it", d.Header, d.Framework))
@@ -33,6 +42,10 @@ func (out *outgoing) readDeadline() {
 
 // whyMissed leaves out the time, which may be redacted, and would give each message a reason of its own.
 func whyMissed(d *framework.Deadline) string {
+	if d.BodyField != "" {
+		return whyMissedInBody(d)
+	}
+
 	send := fmt.Sprintf("--unset %s sends it without a deadline", d.Header)
 	if d.Empty {
 		return fmt.Sprintf("its deadline is empty, zero or false, which would crash the %s worker; %s", d.Framework, send)
@@ -42,6 +55,15 @@ func whyMissed(d *framework.Deadline) string {
 	// whole queue is refused for its sake.
 	return fmt.Sprintf("its deadline has passed, so %s would discard it without running it; %s, and delete -q 'instant(%s) < NOW()' removes it",
 		d.Framework, send, d.Header)
+}
+
+func whyMissedInBody(d *framework.Deadline) string {
+	if d.Empty {
+		return fmt.Sprintf("the deadline in its body is empty, zero or false, which would crash the %s worker; "+
+			"move sets it aside, and delete removes it", d.Framework)
+	}
+	return fmt.Sprintf("the deadline in its body has passed, so %s would discard it without running it; a redrive cannot edit a body, "+
+		"but with -q 'instant($body.%s) < NOW()', move sets it aside, and delete removes it", d.Framework, d.BodyField)
 }
 
 func (it *item) overdue() bool { return it.deadline.Missed(time.Now()) }

@@ -96,7 +96,7 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 		reason = "it has the user_id of another user, which only that user or an impersonator may publish"
 	}
 	if p.Verb == Redrive {
-		out.readDeadline()
+		out.readDeadline(m)
 	}
 	if edit.textOnly && p.Verb != Restore {
 		out.warnOfHeadersBesidesText(p.Verb)

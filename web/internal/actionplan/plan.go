@@ -34,9 +34,9 @@ type Overdue struct {
 	Header string
 }
 
-// Add counts messages whose deadline is in this header.
+// Add counts messages whose deadline is in this header. Without a header, no edit would send them.
 func (o *Overdue) Add(header string, count int) {
-	if count > 0 {
+	if count > 0 && header != "" {
 		o.Count += count
 		o.Header = header
 	}

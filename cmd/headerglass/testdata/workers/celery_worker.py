@@ -51,4 +51,6 @@ with start_worker(app, pool="solo", perform_ping_check=False, shutdown_timeout=6
     report("ready")
     for line in sys.stdin:
         name, kind = line.split()
+        kind, _, protocol = kind.partition("/")
+        app.amqp.create_task_message = app.amqp.task_protocols[int(protocol or 2)]
         order.apply_async((name, 2 if kind == "retry" else 0), **options.get(kind, {}))

@@ -113,11 +113,14 @@ func (m Message) Resets() []headeredit.Edit {
 	return slices.Concat(rascalResets(m), laravelResets(m), celeryResets(m))
 }
 
-// Deadline is a header that makes the consumer acknowledge a message without handling it, from some time on.
+// Deadline is a header or a field of the body that makes the consumer acknowledge a message without handling it, from
+// some time on.
 type Deadline struct {
-	Framework, Header string
+	Framework string
+	// One of these has its name. A redrive can edit a header, but not the body.
+	Header, BodyField string
 	At                time.Time
-	// Empty says that the header is empty, zero or false, so that the message is never handled. At is zero then.
+	// Empty says that the value is empty, zero or false, so that the message is never handled. At is zero then.
 	Empty bool
 	// Unreadable says that At is unknown. The consumer may be able to read it.
 	Unreadable bool
