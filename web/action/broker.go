@@ -126,6 +126,9 @@ type Held interface {
 	// KeepFrom promises that after the next Ack, no delivery before this one will be acknowledged. The others may then
 	// be requeued while later ones are still being acknowledged.
 	KeepFrom(tag uint64)
+	// YieldToWorkers ends the holding if an application subscribes to the queue before stop is called. No other method
+	// may be called meanwhile.
+	YieldToWorkers() (stop func())
 	// Requeued returns how many messages are back in the queue already.
 	Requeued() int
 }

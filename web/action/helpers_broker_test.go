@@ -76,6 +76,8 @@ func (*fakeBroker) KeepFrom(uint64)                                    {}
 func (*fakeBroker) Requeued() int                                      { return 0 }
 func (*fakeBroker) ReadArrivals(context.Context, Writer) (bool, error) { return false, nil }
 
+func (*fakeBroker) YieldToWorkers() func() { return func() {} }
+
 func (*fakeBroker) Close() {}
 
 func (*fakeBroker) Status() source.Status { return source.Status{} }

@@ -171,11 +171,20 @@ func (r *run) confirm(ctx context.Context, plan *Plan) error {
 	waiting, stop := r.whileHeld(ctx)
 	defer stop()
 
-	err := r.Confirm(waiting, plan)
+	err := r.yieldingToWorkers(func() error { return r.Confirm(waiting, plan) })
 	for _, q := range r.held() {
 		err = cmp.Or(context.Cause(q.holding.ctx), err)
 	}
 	return cmp.Or(context.Cause(ctx), err)
+}
+
+// yieldingToWorkers calls wait, which may take minutes. A worker that returns meanwhile would get none of the held
+// messages, and their TTL runs on.
+func (r *run) yieldingToWorkers(wait func() error) error {
+	for _, q := range r.held() {
+		defer q.holding.held.YieldToWorkers()()
+	}
+	return wait()
 }
 
 // sendAll returns what ends the whole run. A queue keeps an error that concerns it alone.

@@ -152,6 +152,7 @@ type consumerCounts struct {
 	explorers, applications int
 	unacked                 uint64
 	ready                   int
+	answered                bool
 }
 
 // listConsumers returns zeros if the management API cannot be asked.
@@ -176,6 +177,7 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 	}
 	n.unacked = listed.Unacked
 	n.ready = listed.Ready
+	n.answered = true
 	return n
 }
 

@@ -251,6 +251,8 @@ func (h modelHeld) KeepFrom(tag uint64)   { h.set.KeepFrom(tag) }
 func (h modelHeld) Requeued() int         { return h.set.Requeued() }
 func (modelHeld) Warnings() []string      { return nil }
 
+func (modelHeld) YieldToWorkers() func() { return func() {} }
+
 func (modelHeld) ReadArrivals(context.Context, action.Writer) (bool, error) { return false, nil }
 
 // Hold spreads the deliveries over blocks or channels, and over subscriptions, of random sizes.

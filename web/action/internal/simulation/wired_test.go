@@ -214,6 +214,8 @@ type wiredHeld struct {
 	acked   map[uint64]bool
 }
 
+func (*wiredHeld) YieldToWorkers() func() { return func() {} }
+
 func (*wiredHeld) Warnings() []string      { return nil }
 func (*wiredHeld) KeepFrom(uint64)         {}
 func (*wiredHeld) Requeued() int           { return 0 }

@@ -9,6 +9,7 @@
 //   - depth.go: which of the ready messages are stored
 //   - use.go: whether an application uses the queue
 //   - consent.go: whether a page or a command must ask before it reads
+//   - newcomers.go: whether a worker has come while a plan waits
 //   - scheduled.go: whether short visits are those of a worker
 //   - falls.go: whether an application is behind a fall of the depth
 //   - waiting.go: whether unread messages stay in the queue
