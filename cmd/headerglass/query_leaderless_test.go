@@ -80,6 +80,9 @@ func TestNodeCompatABareCountFailsWithoutALeader(t *testing.T) {
 	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{})
 	noError(t, err)
 	defer cluster.Stop()
+	for _, joined := range cluster.Nodes[1:] { // each listens before it counts as running, and would miss a new virtual host
+		joined.Eval(t, "rabbit:await_startup().")
+	}
 
 	a := startActing(t, cluster.Nodes[1])
 	_, readOnly := a.limitedUser("^$", "^$")
