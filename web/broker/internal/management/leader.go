@@ -2,6 +2,7 @@ package management
 
 import (
 	"context"
+	"encoding/json"
 	"net/url"
 	"slices"
 )
@@ -19,10 +20,22 @@ const (
 
 // quorumState has the members as of the request, and the messages as of the leader's latest report.
 type quorumState struct {
-	Leader  *string  `json:"leader"`
-	Members []string `json:"members"`
-	Online  []string `json:"online"`
-	Ready   *int64   `json:"messages_ready"`
+	Leader  *string   `json:"leader"`
+	Members []string  `json:"members"`
+	Online  firstList `json:"online"`
+	Ready   *int64    `json:"messages_ready"`
+}
+
+// firstList keeps the first value of a repeated member. RabbitMQ 4.0 has "online" twice: as of the request, and then
+// as of the latest report.
+type firstList []string
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (l *firstList) UnmarshalJSON(text []byte) error {
+	if *l != nil {
+		return nil
+	}
+	return json.Unmarshal(text, (*[]string)(l))
 }
 
 // Leadership is unknown for a nil Client, and if the request fails.
