@@ -14,6 +14,7 @@ func TestLeadership(t *testing.T) {
 		`{"leader":"a","members":["a","b","c"],"online":["b","c"]}`:                    NoLeader,
 		`{"leader":null,"members":["a"],"online":[]}`:                                  NoLeader,
 		`{"leader":"a","members":["a"],"online":["a"],"messages_ready":3}`:             LeaderUnknown,
+		`{"leader":"a","members":["a"],"online":[],"online":["a"]}`:                    NoLeader,
 		`{}`: LeaderUnknown,
 	} {
 		var q quorumState
