@@ -16,7 +16,7 @@ import (
 	"github.com/headerglass/headerglass/web/selfsigned"
 )
 
-// An API server validates and admits the manifest as a cluster does. It starts no pod, because there is no node.
+// An API server runs validation and admission control on the manifest, as in a cluster. It starts no pod, because there is no node.
 func TestManifestAppliesToAnAPIServer(t *testing.T) {
 	api := startAPIServer(t)
 	api.mustRun(t, "", "create", "namespace", "team")

@@ -73,7 +73,7 @@ func (s *session) get(ctx context.Context, held, n int) (got int, e *Error) {
 	}
 
 	s.consumeSent.Store(true)
-	s.sink.batch.Store(unsigned(max(min(n, inFlight)/4, 1))) // waiting for more than can be under way would stall each round trip
+	s.sink.batch.Store(unsigned(max(min(n, inFlight)/4, 1))) // waiting for more than can be in flight would stall each round trip
 	before := s.sink.arrived.Load()
 	for asked := 0; asked < n && got == asked && ctx.Err() == nil; {
 		batch := min(n-asked, inFlight)
