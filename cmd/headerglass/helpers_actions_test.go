@@ -122,13 +122,20 @@ func (a *actingOn) expect(queue, bodies string) []amqp.Delivery {
 	return all
 }
 
+const copyPrefix = "headerglass.copy."
+
+// isCopyName is true of an explorer's temporary queues and exchanges.
+func isCopyName(name string) bool {
+	return strings.HasPrefix(name, "amq.gen-") || strings.HasPrefix(name, copyPrefix)
+}
+
 // depths returns the queues of the virtual host that have messages.
 func (a *actingOn) depths() map[string]int {
 	var queues []struct{ Name string }
 	noError(a.t, a.node.API(http.MethodGet, "queues/"+a.vhost+"?disable_stats=true", nil, &queues))
 	all := map[string]int{}
 	for _, q := range queues {
-		if strings.HasPrefix(q.Name, "amq.gen-") { // an explorer's, and exclusive
+		if isCopyName(q.Name) {
 			continue
 		}
 		if n := a.waitingIn(a.t, q.Name); n > 0 {

@@ -183,7 +183,7 @@ func (a *actingOn) openExplorer() (end func()) {
 	eventual(a.t, "the explorer's queue is bound", func() bool {
 		var bindings []struct{ Destination string }
 		noError(a.t, a.node.API(http.MethodGet, "exchanges/"+a.vhost+"/shop/bindings/source", nil, &bindings))
-		return slices.ContainsFunc(bindings, func(b struct{ Destination string }) bool { return strings.HasPrefix(b.Destination, "amq.gen-") })
+		return slices.ContainsFunc(bindings, func(b struct{ Destination string }) bool { return isCopyName(b.Destination) })
 	})
 	return end
 }

@@ -34,7 +34,8 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 	t.Parallel()
 	single := newClusterRow(t, node.Node(t), node.Node(t).VHost(t))
 	single.read(t, Config{URL: single.url(), Mode: source.Copy, Queue: "q"})
-	single.wantExclusive(t)
+	single.awaitCopy(t)
+	single.untilCopyParts(t, guardedCopy)
 	single.stop(t)
 	if !single.node.AtLeast(4, 2) { // an older cluster deletes a dead node's exclusive queues
 		return
@@ -340,7 +341,7 @@ func (r *clusterRow) unbindAsWarned(t *testing.T) {
 
 	words := strings.Fields(r.warning())
 	queue := words[len(words)-1]
-	r.node.Do(t, http.MethodDelete, "bindings/"+r.vhost+"/e/amq.fanout/q/"+queue+"/~", nil)
+	r.node.Do(t, http.MethodDelete, "bindings/"+r.vhost+"/e/"+queue+management.OutletSuffix+"/q/"+queue+"/~", nil)
 	r.nacksUntilConfirmed(t)
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // tenant is a virtual host of a hosted broker, with a user for the explorer.
@@ -70,7 +71,7 @@ func (x *tenant) privateQueues(t *testing.T) (n int) {
 	var listed []struct{ Name string }
 	must(t, x.node.API(http.MethodGet, "queues/"+x.vhost+"?disable_stats=true&columns=name", nil, &listed))
 	for _, q := range listed {
-		if strings.HasPrefix(q.Name, "amq.gen-") {
+		if strings.HasPrefix(q.Name, "amq.gen-") || management.IsCopyName(q.Name) {
 			n++
 		}
 	}
@@ -303,8 +304,8 @@ func TestNodeQueueIsCheckedAtTheConnectionLimit(t *testing.T) {
 	cfg := x.cfg
 	cfg.Queue = "second"
 	result, err := Preflight(t.Context(), cfg)
-	if err != nil || !result.Copies || x.privateQueues(t) != 1 {
-		t.Errorf("got %+v, %v, and %d temporary queues; want a copy, and only that of the quiet source", result, err, x.privateQueues(t))
+	if err != nil || !result.Copies || x.copyParts(t) != guardedCopy {
+		t.Errorf("got %+v, %v, and %s; want a copy, and only that of the quiet source", result, err, x.copyParts(t))
 	}
 	quiet.wantAllArrivals(t)
 }

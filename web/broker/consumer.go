@@ -262,6 +262,9 @@ func (c *Consumer) Run(ctx context.Context) error {
 		if e == nil {
 			e = &Error{Kind: KindLost, Msg: "the connection ended"}
 		}
+		if e.Kind == kindRestart && c.cfg.Mode == source.Copy {
+			continue
+		}
 		if e.unconsented && c.prompt(ctx) {
 			c.status.continuing()
 			continue

@@ -38,7 +38,8 @@ type copier struct {
 
 	// These are about its queue.
 	declared, durable, deleted bool
-	handedOver                 bool // to the host's leftover.Remover
+	handedOver                 bool         // to the host's leftover.Remover
+	guarded                    guardedNames // empty unless it has a guard
 	possible                   possibleBindings
 
 	noTrace    string // why it is not bound to the firehose, as a sentence
@@ -195,6 +196,9 @@ func (k *copier) start(ctx context.Context) *Error {
 	}
 
 	k.closeSide()
+	if e := k.holdGuard(); e != nil {
+		return e
+	}
 	k.report()
 	return nil
 }

@@ -60,8 +60,16 @@ func (k *copier) deleteQueue(ch *amqp.Channel) error {
 		return nil
 	}
 
-	_, err := ch.QueueDelete(k.s.queue, false, false, false)
+	err := deleteCopy(ch, k.s.queue, k.guarded != "")
 	k.deleted = err == nil
+	return err
+}
+
+func deleteCopy(ch *amqp.Channel, queue string, guarded bool) error {
+	if guarded {
+		return guardedNames(queue).delete(ch)
+	}
+	_, err := ch.QueueDelete(queue, false, false, false)
 	return err
 }
 
@@ -81,9 +89,26 @@ func (k *copier) changeBinding(request func(*amqp.Channel) error) error {
 	return err
 }
 
+// sendBind binds the inlet of a guarded copy, and the queue of any other.
+func (k *copier) sendBind(ch *amqp.Channel, exchange, key string, args amqp.Table) error {
+	if k.guarded != "" {
+		return ch.ExchangeBind(k.guarded.inlet(), key, exchange, false, args)
+	}
+	return ch.QueueBind(k.s.queue, key, exchange, false, args)
+}
+
+func (k *copier) sendUnbind(ch *amqp.Channel, exchange, key string, args amqp.Table) error {
+	if k.guarded != "" {
+		return ch.ExchangeUnbind(k.guarded.inlet(), key, exchange, false, args)
+	}
+	return ch.QueueUnbind(k.s.queue, key, exchange, args)
+}
+
+func (k *copier) lacks(b *copyplan.Binding) bool { return k.bound[b.ID] == nil }
+
 func (k *copier) bind(b *copyplan.Binding) error {
 	k.possible.add(b)
-	err := k.changeBinding(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.Key, b.Exchange, false, b.Args) })
+	err := k.changeBinding(func(ch *amqp.Channel) error { return k.sendBind(ch, b.Exchange, b.Key, b.Args) })
 	if isReply(err, amqp.AccessRefused) {
 		k.possible.remove(b)
 	}
@@ -92,7 +117,7 @@ func (k *copier) bind(b *copyplan.Binding) error {
 
 func (k *copier) unbind(b *copyplan.Binding) error {
 	delete(k.bound, b.ID)
-	err := k.changeBinding(func(ch *amqp.Channel) error { return ch.QueueUnbind(k.s.queue, b.Key, b.Exchange, b.Args) })
+	err := k.changeBinding(func(ch *amqp.Channel) error { return k.sendUnbind(ch, b.Exchange, b.Key, b.Args) })
 	if err != nil && !isReply(err, amqp.NotFound) {
 		return err
 	}
@@ -124,7 +149,7 @@ func (k *copier) probeRights() *Error {
 // bindPlan adds the bindings that the copy's queue lacks.
 func (k *copier) bindPlan(ctx context.Context) *Error {
 	for _, b := range k.wanted() {
-		if k.bound[b.ID] != nil || ctx.Err() != nil {
+		if !k.lacks(b) || ctx.Err() != nil {
 			continue
 		}
 
@@ -221,7 +246,7 @@ func (k *copier) end(drain bool) {
 	if k == nil {
 		return
 	}
-	defer k.handOver()
+	defer k.leaveBehind()
 	stop := k.s.deadline()
 	defer stop()
 
@@ -236,7 +261,7 @@ func (k *copier) end(drain bool) {
 	// Deleting the queue also removes whatever bindings are left after a failure.
 	k.ending.Store(true)
 	k.syncTrace()
-	if _, e := k.unbindExcept(context.Background(), nil); e == nil && drain && !k.handedOver {
+	if e := k.unbindAll(); e == nil && drain && !k.handedOver {
 		k.awaitBacklog()
 	}
 	k.confirmUnbound()
@@ -249,6 +274,14 @@ func (k *copier) end(drain bool) {
 	}
 	clear(k.bound)
 	k.report()
+}
+
+func (k *copier) unbindAll() *Error {
+	if k.guarded != "" {
+		return k.deleteInlet()
+	}
+	_, e := k.unbindExcept(context.Background(), nil)
+	return e
 }
 
 func (k *copier) awaitBacklog() {

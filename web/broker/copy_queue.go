@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"slices"
 	"strings"
@@ -16,9 +15,9 @@ import (
 )
 
 const (
-	// durableExpiry ends a durable temporary queue that nobody could delete, once its node is back.
+	// durableExpiry ends a durable temporary queue that nobody has deleted.
 	durableExpiry = time.Minute
-	// renewEvery is how many binds and unbinds fit into durableExpiry, even at a round trip of a second or two.
+	// renewEvery is how many binds and unbinds fit into guardExpiry, even at a round trip of a second or two.
 	renewEvery = 10
 	// mostFailedDeclares of a durable queue in a row may close the connection. That happens for a moment after a node
 	// has died, which is no reason to do without one for good.
@@ -27,15 +26,21 @@ const (
 
 // clusterFacts decide which kind of temporary queue a copy gets.
 type clusterFacts struct {
-	known           bool
-	keepsDeadQueues atomic.Bool
-	policies        management.Facts // has only Policies
+	kind management.Cluster
+	// outlivesNode says that the copy's queue would stay bound after its node has died.
+	outlivesNode atomic.Bool
+	policies     management.Facts // has only Policies
+}
+
+// allowsDurable is false where a durable queue would bring the nacks that an exclusive one is safe from, or might.
+func (f *clusterFacts) allowsDurable() bool {
+	return f.kind == management.OneNode || f.kind == management.KeepsDeadQueues
 }
 
 // learnCluster does nothing unless the session is a copy.
 func (s *session) learnCluster(ctx context.Context) {
 	c := s.c
-	if c.cfg.Mode != source.Copy || !management.MayKeepDeadQueues(s.broker()) {
+	if c.cfg.Mode != source.Copy {
 		return
 	}
 
@@ -43,33 +48,39 @@ func (s *session) learnCluster(ctx context.Context) {
 	if s.managed.Err != nil { // it would only delay the copy once more
 		api = nil
 	}
-	s.askCluster(ctx, api)
+	s.cluster.kind = c.host.cluster.Learn(ctx, api, s.broker(), s.managed.Nodes)
+	s.cluster.outlivesNode.Store(s.cluster.kind == management.KeepsDeadQueues)
 	s.cluster.policies.Policies = s.managed.Policies
-	if s.cluster.keepsDeadQueues.Load() && api != nil && s.managed.Policies == nil {
+	if s.cluster.allowsDurable() && api != nil && s.managed.Policies == nil {
 		ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 		defer cancel()
 		s.cluster.policies.Policies = api.Policies(ctx, c.dialer.VHost())
 	}
 }
 
-func (s *session) askCluster(ctx context.Context, api *management.Client) {
-	keeps := s.c.host.cluster.KeepsDeadQueues(ctx, api, s.broker())
-	s.cluster.known = keeps != unknown
-	s.cluster.keepsDeadQueues.Store(keeps == yes)
-}
-
-// relearnCluster is for a copy that has begun before the management API answered. Its queue stays exclusive, but
-// leaving that behind is then reported.
-func (k *copier) relearnCluster(ctx context.Context) {
-	if !k.s.cluster.known && k.managed.Err == nil {
-		k.s.askCluster(ctx, k.s.c.host.api.Client())
+// relearnCluster is for a copy that has begun before the management API answered, or before other nodes joined. It
+// reports whether to begin again with a safer kind of queue, which only a copy without bindings does.
+func (k *copier) relearnCluster(ctx context.Context) (again bool) {
+	f := &k.s.cluster
+	if f.kind == management.UnknownCluster || (f.kind == management.OneNode && k.managed.Nodes > 1) {
+		f.kind = k.s.c.host.cluster.Learn(ctx, k.s.c.host.api.Client(), k.s.broker(), k.managed.Nodes)
+		f.outlivesNode.Store(f.kind == management.KeepsDeadQueues || (k.durable && k.managed.Nodes > 1))
 	}
+
+	// A slow API may fail at every start and answer every check, so it does not begin again twice in a row.
+	beganBlind := k.s.managed.Err != nil
+	k.history.beganAgain = beganBlind && !k.earlier.beganAgain && len(k.bound) == 0 && f.allowsDurable()
+	return k.history.beganAgain
 }
 
-// declareQueue declares the copy's queue, which is bounded. It is exclusive, and so ends with the connection, except
-// where it would outlive its node: there another connection must be able to unbind it (see package leftover).
+// declareQueue declares the copy's queue, which is bounded. An exclusive one is the last resort: exported definitions
+// have its bindings but not the queue, and no other connection may unbind it after its node has died.
 func (k *copier) declareQueue() *Error {
-	if k.s.cluster.keepsDeadQueues.Load() && k.history.failedDeclares < mostFailedDeclares {
+	if e := k.deletePredecessor(); e != nil {
+		return e
+	}
+
+	if k.s.cluster.allowsDurable() && k.history.failedDeclares < mostFailedDeclares {
 		declared, e := k.declareDurable()
 		if e != nil {
 			k.history.failedDeclares++
@@ -114,37 +125,57 @@ func (k *copier) declareExclusive() *Error {
 // declareDurable reports false, and leaves no queue, unless the user may declare, bind and consume one of our own name.
 // A name that the server gives would make exported definitions fail on import.
 func (k *copier) declareDurable() (declared bool, e *Error) {
-	name := management.CopyPrefix + rand.Text()
+	name := management.NewCopyName()
 	if mayBind, e := k.mayBind(name); !mayBind {
 		return false, e
 	}
 
+	if k.mayGuard(guardedNames(name)) {
+		args, e := k.declareNamed(name, false)
+		if args == nil {
+			return false, e
+		}
+		if declared, e = k.declareGuard(guardedNames(name), args); declared || e != nil {
+			return declared, e
+		}
+		k.durable = false
+		k.declared = false
+	}
+
+	args, e := k.declareNamed(name, true)
+	return args != nil, e
+}
+
+// declareNamed returns the arguments of the queue, or nil if there is none.
+func (k *copier) declareNamed(name string, autoDelete bool) (amqp.Table, *Error) {
 	args := boundedQueue(k.s.broker(), k.cfg)
 	args["x-queue-type"] = "classic"
 	args["x-queue-leader-locator"] = "client-local" // on another node, it would stay bound when that node stops in order
 	args["x-expires"] = durableExpiry.Milliseconds()
 	declare := func(ch *amqp.Channel) error {
-		_, err := ch.QueueDeclare(name, true, true, false, false, args)
+		_, err := ch.QueueDeclare(name, true, autoDelete, false, false, args)
 		return err
 	}
 
 	// A dead-letter exchange needs the read permission on the queue, as consuming does.
 	args["x-dead-letter-exchange"] = management.DiscardExchange
 	deadLetters := no
-	if declared, e = k.attempt(declare); !declared && e == nil {
+	declared, e := k.attempt(declare)
+	if !declared && e == nil {
 		delete(args, "x-dead-letter-exchange")
 		deadLetters = k.s.cluster.policies.PolicySets("dead-letter-exchange", name, "classic")
 		if deadLetters == no || slices.Contains(k.cfg.Accept, source.RiskCopyDeadLetters) {
 			declared, e = k.declareIfReadable(name, declare)
 		}
 	}
-
-	if declared {
-		k.durable = true
-		k.facts.Exchange.CopyDeadLetters = deadLetters
-		k.adopt(name)
+	if !declared {
+		return nil, e
 	}
-	return declared, e
+
+	k.durable = true
+	k.facts.Exchange.CopyDeadLetters = deadLetters
+	k.adopt(name)
+	return args, nil
 }
 
 // renewExpiry keeps a durable queue from expiring before it has its consumer. A declare counts as use, but a bind does not.
@@ -154,6 +185,11 @@ func (k *copier) renewExpiry() {
 	}
 
 	_ = k.onSideChannel(func(ch *amqp.Channel) error { // subscribing reports a queue that is gone
+		if k.guarded != "" {
+			if _, err := declarePassive(ch, k.guarded.guard()); err != nil {
+				return err
+			}
+		}
 		_, err := declarePassive(ch, k.s.queue)
 		return err
 	})
@@ -199,7 +235,7 @@ func (k *copier) declareIfReadable(name string, declare func(*amqp.Channel) erro
 // attempt is session.permitted for every refusal that closes only the channel.
 func (k *copier) attempt(request func(*amqp.Channel) error) (done bool, e *Error) {
 	s := k.s
-	err := request(s.ch)
+	err := s.reasonOf(request(s.ch))
 	if err == nil {
 		return true, nil
 	}

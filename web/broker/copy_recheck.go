@@ -39,7 +39,6 @@ func (k *copier) watch(ctx context.Context) {
 			}
 			k.report()
 			k.s.c.learnQuotas(ctx, limitsEvery)
-			k.relearnCluster(ctx)
 		}
 	})
 }
@@ -63,6 +62,9 @@ func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot, pro
 	}
 	couldDivert := k.mayDivert()
 	k.learn(m)
+	if k.relearnCluster(ctx) {
+		return &Error{Kind: kindRestart}
+	}
 	if e := k.check(); e != nil {
 		e.Kind = KindQueueType
 		e.Msg = fmt.Sprintf("The copy was unbound: the following risk arose %s. %s", k.window(), e.Msg)
@@ -73,6 +75,7 @@ func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot, pro
 	if snapshot.At.After(k.boundAt) {
 		k.forgetLostBindings(snapshot.Bindings(k.s.queue))
 	}
+	k.restoreExchanges(snapshot.Bindings(k.s.queue))
 	failure := k.bindPlan(ctx)
 	if e := k.unbindRemoved(ctx, couldDivert); e != nil {
 		return e

@@ -43,6 +43,12 @@ func (p *possibleBindings) remove(b *copyplan.Binding) {
 	delete(p.byID, b.ID)
 }
 
+func (p *possibleBindings) clear() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	clear(p.byID)
+}
+
 func (p *possibleBindings) list() []copyplan.Binding {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -59,16 +65,27 @@ func (k *copier) handOverIfLost(e *Error) {
 	}
 }
 
+// leaveBehind provides for a queue that the copy could not delete.
+func (k *copier) leaveBehind() {
+	k.handOver()
+	if k.guarded != "" && !k.deleted && !k.handedOver {
+		k.history.left = k.guarded
+	}
+}
+
 // handOver has the copy's queue removed on another connection, unless it is deleted or the broker deletes it.
 func (k *copier) handOver() {
 	c := k.s.c
-	if !k.s.cluster.keepsDeadQueues.Load() || !k.declared || k.deleted || k.handedOver {
+	if !k.s.cluster.outlivesNode.Load() || !k.declared || k.deleted || k.handedOver {
 		return
 	}
 
 	bindings := k.possible.list()
-	if len(bindings) == 0 && !k.durable {
+	switch {
+	case len(bindings) == 0 && !k.durable:
 		return
+	case len(bindings) > 0 && k.guarded != "":
+		bindings = []copyplan.Binding{{ID: copyplan.ID{Exchange: k.guarded.outlet()}}}
 	}
 
 	cfg := c.cfg.withoutStorage()
@@ -82,7 +99,7 @@ func (k *copier) handOver() {
 
 	k.handedOver = true
 	c.host.leftovers.Add(leftover.Queue{
-		Name: k.s.queue, VHost: d.VHost(), Bindings: bindings,
+		Name: k.s.queue, VHost: d.VHost(), Guarded: k.guarded != "", Bindings: bindings,
 		Dial: func(ctx context.Context) (leftover.Conn, error) { return dialForRemoval(ctx, d) },
 		Log:  cmp.Or(c.cfg.sharesWith, c).cfg.Logger, // a follower discards the log of its copy
 	})
@@ -91,7 +108,7 @@ func (k *copier) handOver() {
 // confirmUnbound removes the bindings that are still in doubt, and then tells the remover. At a connection limit, the
 // remover cannot find that out, and would warn of nacks without end.
 func (k *copier) confirmUnbound() {
-	if !k.s.cluster.keepsDeadQueues.Load() {
+	if !k.s.cluster.outlivesNode.Load() {
 		return
 	}
 
@@ -141,11 +158,8 @@ func (r *removalConn) Unbind(ctx context.Context, queue string, b copyplan.Bindi
 	return r.request(ctx, func() error { return r.ch.QueueUnbind(queue, b.Key, b.Exchange, b.Args) })
 }
 
-func (r *removalConn) Delete(ctx context.Context, queue string) error {
-	return r.request(ctx, func() error {
-		_, err := r.ch.QueueDelete(queue, false, false, false)
-		return err
-	})
+func (r *removalConn) Delete(ctx context.Context, queue string, guarded bool) error {
+	return r.request(ctx, func() error { return deleteCopy(r.ch, queue, guarded) })
 }
 
 func (r *removalConn) request(ctx context.Context, send func() error) (err error) {

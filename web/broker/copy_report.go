@@ -15,7 +15,9 @@ type copyHistory struct {
 	dropped  uint64
 	diverted string // a note
 
-	failedDeclares int // of a durable queue, in a row
+	failedDeclares int          // of a durable queue, in a row
+	beganAgain     bool         // the last session has ended for a safer kind of queue
+	left           guardedNames // the copy that the last session could not delete
 }
 
 func excess(a, b uint64) uint64 { return a - min(a, b) }

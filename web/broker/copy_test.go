@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -24,10 +23,10 @@ func (c *client) queueCopy(queue string) Config {
 func (c *client) namedBindings(t *testing.T, queue string) (names []string) {
 	t.Helper()
 	var listed []management.Binding
-	must(t, c.node.API(http.MethodGet, "queues/"+c.vhost+"/"+url.PathEscape(queue)+"/bindings", nil, &listed))
+	must(t, c.node.API(http.MethodGet, "bindings/"+c.vhost, nil, &listed))
 
 	for _, b := range listed {
-		if b.Source != "" && b.Source != traceExchange {
+		if b.Destination == queue && b.Source != "" && b.Source != traceExchange && !management.IsCopyName(b.Source) {
 			names = append(names, fmt.Sprintf("%s %s %s", b.Source, b.PropertiesKey, b.Arguments))
 		}
 	}

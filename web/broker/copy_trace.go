@@ -69,9 +69,9 @@ func (k *copier) startTrace() *Error {
 	var err error
 	paused := k.cfg.sharesWith.tracePaused.Load()
 	if paused { // unbinding needs the same permissions, and catches none of our own deliveries
-		err = s.ch.QueueUnbind(s.queue, traceKey(k.cfg.Queue), traceExchange, nil)
+		err = k.sendUnbind(s.ch, traceExchange, traceKey(k.cfg.Queue), nil)
 	} else {
-		err = s.ch.QueueBind(s.queue, traceKey(k.cfg.Queue), traceExchange, false, nil)
+		err = k.sendBind(s.ch, traceExchange, traceKey(k.cfg.Queue), nil)
 	}
 	switch {
 	case err == nil:
@@ -102,9 +102,9 @@ func (k *copier) syncTrace() {
 		}
 		k.traceBound = wanted
 		if wanted {
-			return ch.QueueBind(k.s.queue, traceKey(k.cfg.Queue), traceExchange, false, nil)
+			return k.sendBind(ch, traceExchange, traceKey(k.cfg.Queue), nil)
 		}
-		return ch.QueueUnbind(k.s.queue, traceKey(k.cfg.Queue), traceExchange, nil)
+		return k.sendUnbind(ch, traceExchange, traceKey(k.cfg.Queue), nil)
 	})
 }
 

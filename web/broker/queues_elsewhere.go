@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/shellword"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // A URL without a path stands for the virtual host "/", but the page lists the queues of all virtual hosts. Somebody
@@ -32,7 +33,7 @@ func (l *Lister) queuesElsewhere(ctx context.Context, wanted func(name string) b
 
 	var vhosts []string
 	for _, q := range queues {
-		if wanted(q.Name) {
+		if wanted(q.Name) && !management.IsCopyName(q.Name) {
 			vhosts = append(vhosts, cmp.Or(q.VHost, l.vhost))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/nearest"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // suggestionTimeout limits how long an error is held back for the sake of a suggestion.
@@ -53,7 +54,7 @@ func (l *Lister) queueNames(ctx context.Context) []string {
 	for i, q := range queues {
 		names[i] = q.Name
 	}
-	return names
+	return slices.DeleteFunc(names, management.IsCopyName)
 }
 
 // similarName ignores case. A name is similar if a third of it differs at most, or if it has the typed one in it.

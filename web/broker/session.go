@@ -289,13 +289,15 @@ func text(t amqp.Table, name string) string {
 
 // explain adds what the transport saw to an error of the library, which refuses a call on a closed
 // channel without saying why it was closed.
-func (s *session) explain(err error) *Error {
+func (s *session) explain(err error) *Error { return s.explainAsIs(s.reasonOf(err)) }
+
+func (s *session) reasonOf(err error) error {
 	if errors.Is(err, amqp.ErrClosed) && s.ch != nil && s.ch.IsClosed() {
 		if reason := s.chReason(); reason != nil && reason.Server {
-			err = reason
+			return reason
 		}
 	}
-	return s.explainAsIs(err)
+	return err
 }
 
 // explainAsIs is explain for an error that may be of any channel. It learns the broker's consumer timeout
@@ -318,7 +320,8 @@ func (s *session) open() *Error {
 	s.chClosed = s.ch.NotifyClose(make(chan *amqp.Error, 1))
 	reason := s.ch.NotifyClose(make(chan *amqp.Error, 1))
 	s.chReason = sync.OnceValue(func() *amqp.Error { return <-reason })
-	s.cancelled = s.ch.NotifyCancel(make(chan string, 1))
+	const mostConsumers = 3 // two subscriptions that overlap, and a copy's guard; the library blocks on a full channel
+	s.cancelled = s.ch.NotifyCancel(make(chan string, mostConsumers))
 	return nil
 }
 

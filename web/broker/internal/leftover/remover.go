@@ -42,14 +42,15 @@ var (
 type Conn interface {
 	// Unbind returns nil if the queue or the binding does not exist.
 	Unbind(ctx context.Context, queue string, b copyplan.Binding) error
-	// Delete returns nil if the queue does not exist.
-	Delete(ctx context.Context, queue string) error
+	// Delete returns nil if the queue does not exist. A guarded one goes with its guard and exchanges.
+	Delete(ctx context.Context, queue string, guarded bool) error
 	Close()
 }
 
 // Queue is a temporary queue that may still exist.
 type Queue struct {
 	Name, VHost string
+	Guarded     bool
 	Bindings    []copyplan.Binding // all that it may have
 	Dial        func(context.Context) (Conn, error)
 	Log         *slog.Logger

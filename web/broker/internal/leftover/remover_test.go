@@ -60,7 +60,7 @@ func (m *mockCluster) Unbind(ctx context.Context, queue string, _ copyplan.Bindi
 	return m.request(ctx, "unbind "+queue)
 }
 
-func (m *mockCluster) Delete(ctx context.Context, queue string) error {
+func (m *mockCluster) Delete(ctx context.Context, queue string, _ bool) error {
 	return m.request(ctx, "delete "+queue)
 }
 

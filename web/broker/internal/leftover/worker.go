@@ -99,7 +99,7 @@ func (w *worker) round(ctx, uninterrupted context.Context, due []*removal) {
 	}
 
 	for _, q := range deletable {
-		err := conn.Delete(uninterrupted, q.Name)
+		err := conn.Delete(uninterrupted, q.Name, q.Guarded)
 		if err != nil && uninterrupted.Err() != nil { // it stays due
 			return
 		}

@@ -11,12 +11,9 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 const (
-	oneNode    = `[{"cluster_state": {"a": "running"}}]`
-	twoNodes   = `[{"cluster_state": {"a": "running", "b": "running"}}]`
 	withKhepri = `[{"name": "khepri_db", "state": "enabled"}]`
 	withMnesia = `[{"name": "khepri_db", "state": "disabled"}, {"name": "quorum_queue", "state": "enabled"}]`
 )
@@ -40,24 +37,25 @@ func (f fixedAPI) client(t *testing.T) *Client {
 	return client
 }
 
-func TestClusterCache_KeepsDeadQueues(t *testing.T) {
+func TestClusterCache_Learn(t *testing.T) {
 	for _, tc := range []struct {
-		product, version, vhosts, flags string
-		want                            routing.Answer
+		product, version, flags string
+		nodes                   int
+		want                    Cluster
 	}{
-		{version: "4.2.5", vhosts: twoNodes, flags: withKhepri, want: routing.Yes},
-		{version: "4.3.6", vhosts: twoNodes, want: routing.Yes},
-		{version: "4.2.5", vhosts: twoNodes, flags: withMnesia, want: routing.No},
-		{version: "4.2.5", vhosts: twoNodes},
-		{version: "4.3.6", vhosts: oneNode, flags: withKhepri, want: routing.No},
-		{version: "4.3.6", vhosts: "[]"},
+		{version: "4.2.5", nodes: 2, flags: withKhepri, want: KeepsDeadQueues},
+		{version: "4.3.6", nodes: 2, want: KeepsDeadQueues},
+		{version: "4.2.5", nodes: 2, flags: withMnesia, want: OtherCluster},
+		{version: "4.2.5", nodes: 2},
+		{version: "4.3.6", nodes: 1, flags: withKhepri, want: OneNode},
+		{version: "3.10.8", nodes: 1, want: OneNode},
 		{version: "4.3.6"},
-		{version: "4.1.8", vhosts: twoNodes, flags: withKhepri, want: routing.No},
-		{version: "4.3.0", vhosts: twoNodes, flags: withKhepri, product: source.LavinMQ, want: routing.No},
+		{version: "4.1.8", nodes: 2, flags: withKhepri, want: OtherCluster},
+		{version: "4.3.0", nodes: 1, flags: withKhepri, product: source.LavinMQ, want: OtherCluster},
 	} {
-		api := fixedAPI{"vhosts": tc.vhosts, "feature-flags": tc.flags}.client(t)
+		api := fixedAPI{"feature-flags": tc.flags}.client(t)
 		b := source.Broker{Product: cmp.Or(tc.product, source.RabbitMQ), Version: tc.version}
-		if got := new(ClusterCache).KeepsDeadQueues(t.Context(), api, b); got != tc.want {
+		if got := new(ClusterCache).Learn(t.Context(), api, b, tc.nodes); got != tc.want {
 			t.Errorf("%+v: got %v", tc, got)
 		}
 	}
@@ -67,16 +65,18 @@ func TestClusterCache_KeepsWhatTheAPINoLongerTells(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var cache ClusterCache
 		for i, step := range []struct {
-			api  *Client
-			want routing.Answer
+			api   *Client
+			nodes int
+			want  Cluster
 		}{
-			{nil, routing.Unknown},
-			{fixedAPI{"vhosts": twoNodes}.client(t), routing.Yes},
-			{fixedAPI{}.client(t), routing.Yes},
-			{nil, routing.Yes},
-			{fixedAPI{"vhosts": oneNode}.client(t), routing.No},
+			{nil, 0, UnknownCluster},
+			{fixedAPI{"feature-flags": withKhepri}.client(t), 2, KeepsDeadQueues},
+			{fixedAPI{}.client(t), 2, KeepsDeadQueues},
+			{nil, 0, KeepsDeadQueues},
+			{fixedAPI{}.client(t), 1, OneNode},
+			{fixedAPI{}.client(t), 2, UnknownCluster},
 		} {
-			if got := cache.KeepsDeadQueues(t.Context(), step.api, source.Broker{Product: source.RabbitMQ, Version: "4.3.6"}); got != step.want {
+			if got := cache.Learn(t.Context(), step.api, source.Broker{Product: source.RabbitMQ, Version: "4.2.5"}, step.nodes); got != step.want {
 				t.Errorf("step %d: got %v, want %v", i, got, step.want)
 			}
 			time.Sleep(PollEvery)

@@ -19,6 +19,7 @@ type Facts struct {
 	Policies *policy.Set
 	Topology Topology
 	Tracing  routing.Answer
+	Nodes    int   // of the cluster; 0 if unknown
 	Err      error // why nothing was told
 }
 
@@ -44,7 +45,7 @@ func (m Facts) ExchangeFacts(name, own string, b source.Broker) (x preflight.Exc
 		switch q, _ := m.Topology.Routes().Queue(binding.Destination); {
 		case binding.Type != "queue": // a bound exchange may still route a message nowhere
 			x.Bound = routing.Yes
-		case binding.Destination != own && !q.Copy:
+		case binding.Destination != own && !q.Copy && !IsCopyName(binding.Destination):
 			x.Bound = routing.Yes
 			x.Keys = append(x.Keys, binding.Key)
 		}

@@ -147,11 +147,12 @@ func (l *Listing) model() *routing.Model {
 		byHeaders[x.Name] = x.routingType() == routing.Headers
 	}
 
+	exchanges, bindings := l.withoutCopyParts()
 	return routing.New(routing.Facts{
 		Broker:    l.Broker,
-		Exchanges: convertList(l.Exchanges, l.exchange),
+		Exchanges: convertList(exchanges, l.exchange),
 		Queues:    convertList(l.Queues, l.queue),
-		Bindings: convertList(l.bindings, func(b *Binding) routing.Binding {
+		Bindings: convertList(bindings, func(b *Binding) routing.Binding {
 			return b.binding(byHeaders[b.Source])
 		}),
 	})

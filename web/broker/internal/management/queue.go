@@ -49,9 +49,6 @@ type Queue struct {
 	} `json:"message_stats"`
 }
 
-// CopyPrefix begins the name of a copy's queue where that is durable. Elsewhere it is exclusive, and the server names it.
-const CopyPrefix = "headerglass.copy."
-
 // IsPrivate reports whether a headerglass has declared the queue for a copy. A user with few permissions cannot
 // name DiscardExchange, so the limits identify the queue too.
 func (q *Queue) IsPrivate() bool {

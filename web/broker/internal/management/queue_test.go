@@ -65,3 +65,15 @@ func TestLookingAtMessagesIsNoPolling(t *testing.T) {
 		}
 	}
 }
+
+func TestIsCopyName(t *testing.T) {
+	name := NewCopyName()
+	for candidate, want := range map[string]bool{
+		name: true, name + InletSuffix: true, name + OutletSuffix: true, name + GuardSuffix: true,
+		name + ".dlq": false, CopyPrefix + "orders.in": false, CopyPrefix + "ORDERS": false, "x" + name: false,
+	} {
+		if IsCopyName(candidate) != want {
+			t.Errorf("%s: want %v", candidate, want)
+		}
+	}
+}

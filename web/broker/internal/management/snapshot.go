@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -28,6 +29,7 @@ type Snapshot struct {
 
 	vhost     *VHost // nil if unknown
 	tracing   routing.Answer
+	nodes     int   // 0 if unknown
 	err       error // why nothing is known
 	policies  *policy.Set
 	topology  Topology
@@ -62,6 +64,7 @@ func (s *Snapshot) Facts(subject Subject) Facts {
 
 	facts.Policies = s.policies
 	facts.Tracing = s.tracing
+	facts.Nodes = s.nodes
 	facts.Topology = s.topology
 	return facts
 }
@@ -102,7 +105,7 @@ func (s *Snapshot) take(ctx context.Context, api *Client, subjects []Subject, pr
 	var asking sync.WaitGroup
 	asking.Go(func() { s.policies = api.Policies(ctx, vhost) })
 	asking.Go(func() {
-		s.vhost, s.tracing = api.vhost(ctx)
+		s.vhost, s.tracing, s.nodes = api.vhost(ctx)
 		s.tracing = cmp.Or(s.tracing, previous.tracing)
 	})
 	byName := previous.spares(len(s.queues))
@@ -134,6 +137,9 @@ func (s *Snapshot) takeBindings(ctx context.Context, api *Client, all []Binding)
 		if !listed && q.err == nil {
 			q.err = api.Get(ctx, nil, &own, api.describe("queue", name), "queues", api.Dialer.VHost(), name, "bindings")
 			all = append(all, own...)
+			if q.err == nil && slices.ContainsFunc(own, func(b Binding) bool { return IsCopyName(b.Source) }) {
+				all = append(all, api.inletBindings(ctx, name)...)
+			}
 		}
 		if q.err == nil {
 			q.bindings = []Binding{}
@@ -146,7 +152,13 @@ func (s *Snapshot) takeBindings(ctx context.Context, api *Client, all []Binding)
 			watched = append(watched, b)
 		}
 	}
-	return watched
+	return slices.DeleteFunc(watched, func(b Binding) bool { return IsCopyName(b.Source) })
+}
+
+// inletBindings returns none after an error. They then count as lost, and are made again.
+func (m *Client) inletBindings(ctx context.Context, queue string) (list []Binding) {
+	_ = m.Get(ctx, nil, &list, "the exchange", "exchanges", m.Dialer.VHost(), queue+InletSuffix, "bindings", "destination")
+	return list
 }
 
 func (s *Snapshot) takeExchanges(ctx context.Context, api *Client) {

@@ -24,7 +24,7 @@ type VHost struct {
 func (p *Poller) VHost() *VHost { return p.current().vhost }
 
 // vhost lists all virtual hosts, because asking for one needs an administrator. The VHost is nil if it is unknown.
-func (m *Client) vhost(ctx context.Context) (_ *VHost, tracing routing.Answer) {
+func (m *Client) vhost(ctx context.Context) (_ *VHost, tracing routing.Answer, nodes int) {
 	var vhosts []struct {
 		Name     string          `json:"name"`
 		Tracing  *bool           `json:"tracing"`
@@ -36,10 +36,10 @@ func (m *Client) vhost(ctx context.Context) (_ *VHost, tracing routing.Answer) {
 
 	for _, listed := range vhosts {
 		if listed.Name == m.Dialer.VHost() && listed.Tracing != nil {
-			return m.parseVHost(listed.Name, listed.Metadata, listed.States), routing.AnswerOf(*listed.Tracing)
+			return m.parseVHost(listed.Name, listed.Metadata, listed.States), routing.AnswerOf(*listed.Tracing), len(listed.States)
 		}
 	}
-	return nil, routing.Unknown
+	return nil, routing.Unknown, 0
 }
 
 func (m *Client) parseVHost(name string, metadata json.RawMessage, states Object) *VHost {

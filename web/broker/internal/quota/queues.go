@@ -39,8 +39,9 @@ type Queues struct {
 type QueueClaim struct {
 	of       *Queues
 	priority Priority
-	revoke   func() // nil unless it has the right to a queue
-	name     string
+	revoke   func()   // nil unless it has the right to a queue
+	names    []string // of its queues
+	guarded  bool     // it has the right to a second queue
 }
 
 // Answer is the result of Acquire.
@@ -84,13 +85,13 @@ func (q *Queues) SetLimit(limit int64, listed []string) {
 
 // entitled returns the claims that should have a queue. Among equals, a running copy is not disturbed.
 func (q *Queues) entitled() []*QueueClaim {
-	if !q.limited || int64(len(q.claims)) <= q.allowed {
+	if !q.limited || int64(len(q.claims)) <= q.room() {
 		return q.claims
 	}
 
 	ranked := slices.Clone(q.claims)
 	slices.SortStableFunc(ranked, func(a, b *QueueClaim) int { return cmp.Compare(b.rank(), a.rank()) })
-	return ranked[:q.allowed]
+	return ranked[:q.room()]
 }
 
 func (claim *QueueClaim) rank() Priority {
@@ -115,6 +116,18 @@ func (q *Queues) revokeSurplus() (holders int64) {
 	return holders
 }
 
+func (q *Queues) guards() (guards int64) {
+	for _, claim := range q.claims {
+		if claim.guarded {
+			guards++
+		}
+	}
+	return guards
+}
+
+// room is how many copies may have a queue.
+func (q *Queues) room() int64 { return max(q.allowed-q.guards(), 0) }
+
 // SetPriority takes effect when a copy next asks for a queue.
 func (claim *QueueClaim) SetPriority(priority Priority) {
 	claim.of.mu.Lock()
@@ -131,7 +144,7 @@ func (claim *QueueClaim) Acquire(revoke func()) Answer {
 	if !slices.Contains(q.entitled(), claim) {
 		return Denied
 	}
-	if holders := q.revokeSurplus(); q.limited && holders >= q.allowed {
+	if holders := q.revokeSurplus(); q.limited && holders >= q.room() {
 		return Soon
 	}
 
@@ -139,15 +152,34 @@ func (claim *QueueClaim) Acquire(revoke func()) Answer {
 	return Granted
 }
 
-// Declared names the temporary queue, so that it does not count as an application's.
-func (claim *QueueClaim) Declared(name string) {
+// AcquireGuard asks for the right to a second queue of this name, after Acquire. A copy cannot give up its guard
+// without a gap, so guards get only a quarter of the room, and none that a claim is waiting for.
+func (claim *QueueClaim) AcquireGuard(name string) (granted bool) {
 	q := claim.of
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	const share = 4
+	claim.guarded = !q.limited || (q.guards() < q.allowed/share && int64(len(q.claims)) < q.room())
+	if claim.guarded {
+		claim.own(name)
+	}
+	return claim.guarded
+}
+
+// Declared names the temporary queue, so that it does not count as an application's.
+func (claim *QueueClaim) Declared(name string) {
+	claim.of.mu.Lock()
+	defer claim.of.mu.Unlock()
+	claim.own(name)
+}
+
+// own needs the mu of the Queues.
+func (claim *QueueClaim) own(name string) {
+	q := claim.of
 	if q.private == nil {
 		q.private = map[string]time.Time{}
 	}
-	claim.name = name
+	claim.names = append(claim.names, name)
 	q.private[name] = time.Time{}
 }
 
@@ -156,10 +188,11 @@ func (claim *QueueClaim) Return() {
 	q := claim.of
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if claim.name != "" {
-		q.private[claim.name] = time.Now()
+	for _, name := range claim.names {
+		q.private[name] = time.Now()
 	}
-	claim.name = ""
+	claim.names = nil
+	claim.guarded = false
 	claim.revoke = nil
 }
 
