@@ -9,11 +9,14 @@ import (
 )
 
 func (out *stream) whole(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
-	dst = out.message(dst, m, d)
-	dst = appendChecksum(AppendMember(dst, "content_header_checksum"), HeaderChecksum(m.Header().Payload()))
-	dst = appendChecksum(AppendMember(dst, "body_checksum"), BodyChecksum(m.Body()))
+	dst = appendChecksums(out.message(dst, m, d), m)
 	dst = out.base64(AppendMember(dst, "content_header_base64"), m.Header().Payload())
 	return append(out.base64(AppendMember(dst, "body_base64"), m.Body()), '}')
+}
+
+func appendChecksums(dst []byte, m archive.Message) []byte {
+	dst = appendChecksum(AppendMember(dst, "content_header_checksum"), HeaderChecksum(m.Header().Payload()))
+	return appendChecksum(AppendMember(dst, "body_checksum"), BodyChecksum(m.Body()))
 }
 
 // message leaves the closing brace out.

@@ -32,6 +32,12 @@ func WriteMessage(w io.Writer, buf []byte, m archive.Message, d *fieldtable.Dial
 	return out.end(append(append(out.message(buf, m, d), more...), '}'))
 }
 
+// WriteChecked is WriteMessage with a Checksum of the content header and of the body, which are stored beside it.
+func WriteChecked(w io.Writer, buf []byte, m archive.Message, d *fieldtable.Dialect) ([]byte, error) {
+	out := &stream{w: w}
+	return out.end(append(appendChecksums(out.message(buf, m, d), m), '}'))
+}
+
 // WriteWhole is WriteMessage with the octets that a message can be made again from, in
 // "content_header_base64" and "body_base64", and a Checksum of each. A Message reads it.
 func WriteWhole(w io.Writer, buf []byte, m archive.Message, d *fieldtable.Dialect) ([]byte, error) {

@@ -37,7 +37,8 @@ type exportLine struct {
 	HeaderChecksum typedjson.Checksum `json:"content_header_checksum"`
 	BodyChecksum   typedjson.Checksum `json:"body_checksum"`
 
-	long longBodies // the members that are empty here, because they were too long
+	long     longBodies // the members that are empty here, because they were too long
+	inFolder bool       // it is a MessageJSON, whose bytes are in other files
 
 	// What applyEdits has found.
 	changes  []headeredit.Change
@@ -77,7 +78,7 @@ func (e *exportLine) editHeader() (edited bool, err error) {
 		if slices.ContainsFunc(fieldtable.Dialects(), e.agreesIn) {
 			return e.keepBytes(), nil
 		}
-		return false, errors.New(`"headers" or "properties" disagree with content_header_base64, and without a known "dialect" an edit cannot be applied`)
+		return false, fmt.Errorf(`"headers" or "properties" disagree with %s, and without a known "dialect" an edit cannot be applied`, e.bytesName())
 	}
 	if e.agreesIn(d) {
 		return e.keepBytes(), nil
@@ -95,6 +96,14 @@ func (e *exportLine) editHeader() (edited bool, err error) {
 }
 
 const useBytes = `run jq -c 'del(.headers, .properties)' on this file`
+
+// bytesName says where the bytes of the content header are.
+func (e *exportLine) bytesName() string {
+	if e.inFolder {
+		return ContentHeaderBin
+	}
+	return "content_header_base64"
+}
 
 func (e *exportLine) bytesEdited() bool {
 	return !e.HeaderChecksum.IsZero() && e.HeaderChecksum != typedjson.HeaderChecksum(e.ContentHeader)
@@ -119,12 +128,12 @@ func (e *exportLine) takeEditedBytes(h wire.ContentHeader, d *fieldtable.Dialect
 
 	original, err := e.written().Restore(h, d)
 	if err != nil {
-		return errors.New(`content_header_base64 was edited, and "headers" or "properties" are damaged or were edited too: ` + remedy)
+		return errors.New(e.bytesName() + ` was edited, and "headers" or "properties" are damaged or were edited too: ` + remedy)
 	}
 
 	e.changes = headeredit.Diff(wire.ViewContentHeader(original), h, d)
 	if typedjson.HeaderChecksum(original) != e.HeaderChecksum {
-		return fmt.Errorf("both content_header_base64 and the readable members were edited, and they disagree on %s: %s", e.changedFields(), remedy)
+		return fmt.Errorf("both %s and the readable members were edited, and they disagree on %s: %s", e.bytesName(), e.changedFields(), remedy)
 	}
 	return nil
 }
@@ -139,7 +148,7 @@ func (e *exportLine) takeReadable(h wire.ContentHeader, d *fieldtable.Dialect) (
 
 	e.changes = headeredit.Diff(h, wire.ViewContentHeader(e.ContentHeader), d)
 	if e.HeaderChecksum.IsZero() {
-		e.warnings = append(e.warnings, "content_header_base64 and the readable members disagree on "+e.changedFields()+
+		e.warnings = append(e.warnings, e.bytesName()+" and the readable members disagree on "+e.changedFields()+
 			", and no checksum tells which was edited, so the readable members win; to use the bytes instead, "+useBytes)
 	}
 	return nil

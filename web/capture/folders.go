@@ -10,9 +10,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/headerglass/headerglass/fieldtable/typedjson"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // Names of the files in a message's folder of an export.zip.
@@ -37,7 +34,7 @@ type entry struct {
 }
 
 // folder is a message in an export.zip.
-type folder struct{ message, header, body *entry }
+type folder struct{ message, header, table, body *entry }
 
 // source is what a folder's name has before the sequence number.
 func (d *folder) source() string { return strings.TrimRight(path.Dir(d.header.name), "0123456789") }
@@ -99,6 +96,8 @@ func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, l
 			d.message = e
 		case ContentHeaderBin:
 			d.header = e
+		case HeadersBin:
+			d.table = e
 		case BodyBin:
 			d.body = e
 		case EmptySourcesFile:
@@ -125,51 +124,6 @@ func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, l
 			return err
 		}
 	}
-	return nil
-}
-
-// folder takes a message. left is how many octets may still be unpacked.
-func (s *streams) folder(d *folder, left *int64) error {
-	var e struct {
-		typedjson.Message
-		Source recordedSource `json:"source"`
-	}
-	var err error
-	if e.ContentHeader, err = d.header.read(maxFrame, errHeader, left); err != nil {
-		return err
-	}
-	e.BodyBytes = wire.ViewContentHeader(e.ContentHeader).BodySize()
-	e.Received = d.header.modified
-	header := e.ContentHeader
-	if d.message != nil {
-		text, err := d.message.read(maxLine, errFileLength, left)
-		if err == nil {
-			if err = decodeJSON(text, &e); err != nil {
-				err = &Error{Entry: d.message.name, Err: err}
-			}
-		}
-		if err != nil {
-			return err
-		}
-	}
-	e.ContentHeader = header
-	if d.body != nil {
-		if e.Body, err = d.body.read(s.bodyLimit, nil, left); err != nil {
-			return err
-		}
-	}
-	if err := checkReceived(e.Received); err != nil {
-		return &Error{Entry: d.header.name, Err: err}
-	}
-	removed, err := e.Removed()
-	if err != nil {
-		return &Error{Entry: d.message.name, Err: err}
-	}
-	delivery := e.Delivery()
-	if err := checkAddress(delivery.Exchange, delivery.RoutingKey); err != nil {
-		return &Error{Entry: d.message.name, Err: err}
-	}
-	s.record(recorded{source: e.Source, noTime: e.NoTime}, &delivery, e.Received, e.Body, removed)
 	return nil
 }
 

@@ -106,7 +106,7 @@ func TestFoldersThatCannotBeRead(t *testing.T) {
 		"without messages":  {zipOf(t, zipFile{"a.txt", strings.NewReader("x")}), 0, "no content-header.bin in the zip"},
 		"damaged":           {damaged, 1, "2/message.json: "},
 		"facts of no JSON":  {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"2/content-header.bin", header(0)}, zipFile{"2/message.json", strings.NewReader("{")}), 1, "2/message.json: unexpected EOF"},
-		"a time of nothing": {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"1/message.json", strings.NewReader(`{"received":"0001-01-01T00:00:00Z"}`)}), 0, "1/content-header.bin: received is missing"},
+		"a time of nothing": {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"1/message.json", strings.NewReader(`{"received":"0001-01-01T00:00:00Z"}`)}), 0, "1/message.json: received is missing"},
 	} {
 		got, _, err := read(t, tt.file)
 		if len(got) != tt.messages {

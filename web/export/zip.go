@@ -79,7 +79,7 @@ func (e *zipWriter) Write(m archive.Message) error {
 	if err != nil {
 		return err
 	}
-	if e.buf, err = typedjson.WriteMessage(w, e.buf, e.written.add(m), e.s.dialect(m), nil); err != nil {
+	if e.buf, err = typedjson.WriteChecked(w, e.buf, e.written.add(m), e.s.dialect(m)); err != nil {
 		return err
 	}
 	if _, err := w.Write([]byte{'\n'}); err != nil {
