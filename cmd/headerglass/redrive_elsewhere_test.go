@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -142,15 +141,6 @@ func byShovels(settings ...string) func(sites) {
 	}
 }
 
-func offeredFilter(t *testing.T, plan string) string {
-	t.Helper()
-	offer := regexp.MustCompile(`To leave them out, select with: (.*)`).FindStringSubmatch(plan)
-	if offer == nil {
-		t.Fatalf("the plan offers no filter:\n%s", plan)
-	}
-	return offer[1]
-}
-
 func (s sites) expectNoWarning(flags string) {
 	s.t.Helper()
 	if plan := s.act(exitOK, "redrive", flags); strings.Contains(plan, "another site") {
@@ -184,20 +174,19 @@ func TestNodePlanNamesFailuresAtAnotherSite(t *testing.T) {
 			fill(s)
 
 			by, _, _ := strings.Cut(strings.TrimPrefix(name, "a "), " ")
-			site := fmt.Sprintf(`%s from "amqp://%s/%s".`, by, node.Addr(), s.far.vhost)
-			plan := s.act(exitOK, "redrive", "--queue|dlq|--dry-run|-q|i < 5 OR i >= 5", "4 messages failed at another site", site)
-
-			keep := "--queue|dlq|-q|" + offeredFilter(t, plan)
-			s.expectNoWarning(keep)
+			site := fmt.Sprintf(`%s from "amqp://%s/%s"`, by, node.Addr(), s.far.vhost)
+			const cron = "--dead-letters|-q|x-headerglass-redrives IS NULL OR x-headerglass-redrives < 3"
+			s.act(exitFailed, "redrive", cron, "failed at another site", site, "--accept inherited-origin", "3 messages redriven.")
 			s.expectOnly(map[string]int{"orders": 3, "dlq": 4})
 
 			// They fail here again, now with the headers of a redrive.
 			s.take("orders", 3, true)
 			s.untilWaiting(t, "dlq", 7)
-			s.expectNoWarning(keep)
+			s.act(exitFailed, "redrive", cron, "3 messages redriven.")
 			s.expect("orders", "4 5 6")
 
-			s.act(exitOK, "redrive", "--queue|dlq|--all", "4 messages failed at another site", "4 messages redriven.")
+			s.act(exitOK, "redrive", "--queue|dlq|-q|i < 2|--to|orders", "2 messages failed at another site", "2 messages redriven.")
+			s.act(exitOK, "redrive", "--queue|dlq|--all|--accept|inherited-origin", "2 messages failed at another site", "2 messages redriven.")
 			s.expect("orders", "0 1 2 3")
 			s.expectOnly(nil)
 			s.far.expectOnly(nil)
@@ -234,7 +223,7 @@ func TestNodePlanNamesFailuresAtAnotherSite(t *testing.T) {
 
 		var cluster struct{ Name string }
 		noError(t, node.API(http.MethodGet, "cluster-name", nil, &cluster))
-		s.act(exitOK, "redrive", "--queue|dlq|--all|--dry-run", fmt.Sprintf(`from "%s/%s"`, cluster.Name, s.far.vhost))
+		s.act(exitFailed, "redrive", "--queue|dlq|--all", fmt.Sprintf(`from "%s/%s"`, cluster.Name, s.far.vhost))
 	})
 
 	t.Run("the page and the API", func(t *testing.T) {
@@ -246,17 +235,18 @@ func TestNodePlanNamesFailuresAtAnotherSite(t *testing.T) {
 	})
 }
 
+const withoutSite = "failed at another site, and came here by federation, so"
+
 func (s sites) elsewhereUnderRedaction() {
-	for redact, advice := range map[string]string{"x-received-from": "redrive in a terminal", "uri": "select with"} {
+	for _, redact := range []string{"uri", "x-received-from"} {
 		w, end := s.follow(s.url, "dlq", "--redact", redact)
 		awaitRead(s.t, w.site, 7)
 		job := w.step("/api/actions", "do=redrive")
 		w.step("/api/actions?id="+job.ID, "do=stop")
 		end()
 
-		plan := strings.Join(job.Plan, "\n")
-		if !strings.Contains(plan, "4 messages failed at another site, and came here by federation.") || !strings.Contains(plan, advice) {
-			s.t.Errorf("with --redact %s, want the count without the site, and %q:\n%s", redact, advice, plan)
+		if plan := strings.Join(job.Plan, "\n"); !strings.Contains(plan, withoutSite) || job.Count != 3 {
+			s.t.Errorf("with --redact %s, want 3 messages, and the reason without the site:\n%s", redact, plan)
 		}
 		s.untilWaiting(s.t, "dlq", 7)
 	}
@@ -266,8 +256,8 @@ func (s sites) elsewhereInARedactingTerminal() {
 	for _, redact := range []string{"uri", "x-received-from"} {
 		env := testEnv("HEADERGLASS_REDACT=" + redact)
 		_, plan, errs := runCLIWith(s.t, env, "", s.args("redrive", "--queue", "dlq", "--all", "--dry-run")...)
-		if !strings.Contains(plan, "4 messages failed at another site, and came here by federation.") || !strings.Contains(plan, "select with") {
-			s.t.Errorf("with %v, want the count and the filter without the site:\n%s%s", env, plan, errs)
+		if !strings.Contains(plan, withoutSite) {
+			s.t.Errorf("with %v, want the reason without the site:\n%s%s", env, plan, errs)
 		}
 	}
 }
@@ -276,21 +266,13 @@ func (s sites) elsewhereOnThePage() {
 	w, end := s.follow(s.url, "dlq")
 	awaitRead(s.t, w.site, 7)
 
-	job := w.step("/api/actions", "do=redrive")
-	filter := offeredFilter(s.t, strings.Join(job.Plan, "\n"))
-	if job = w.step("/api/actions?q="+url.QueryEscape(filter), "do=redrive"); job.Count != 3 {
-		s.t.Errorf("with the offered filter, the API plans %q, want 3 messages", job.Plan)
-	}
-	w.step("/api/actions?id="+job.ID, "do=stop")
-
 	user := visit(s.t, w.site)
 	user.open("/?view=list&q=" + url.QueryEscape("i != 5 AND $failure.time > NOW() - 6h"))
 	user.click("Redrive…")
-	user.reads("#plan", "4 messages failed at another site")
+	user.reads("#plan", "failed at another site")
 	user.reads("#plan", "UTC, 6 hours ago.")
 	user.audit("elsewhere-plan")
 	user.picture("elsewhere-plan")
-	user.click("Plan again without the 4 messages that failed elsewhere")
 	user.hitAmong("button.go", "Redrive 2 messages")
 	user.hasSent("2")
 	user.leave()

@@ -11,7 +11,7 @@ import (
 // OthersField is the field of a form that includes the matches which the page has not stored.
 const OthersField = "others"
 
-// Offer is a new plan that includes the matches which a partial plan has left out, or that leaves some out.
+// Offer is a new plan that includes the matches which a partial plan has left out.
 type Offer struct {
 	// URL is where the form for the new plan is posted, including the filter. It is empty if nothing is offered.
 	URL string
@@ -31,10 +31,6 @@ type DeadlineOffer struct {
 
 // offersDeadline is true after a failed trial too, since the deadline may be what has stopped it.
 func (j *Job) offersDeadline() bool { return j.Deadline != nil && (j.changeable() || j.succeeded()) }
-
-func (j *Job) offersElsewhere() bool {
-	return j.Elsewhere.URL != "" && j.Stage == "planned" && j.Tried == 0
-}
 
 // offers is false during a trial and after one that has failed, when sending more is not the next step.
 func (j *Job) offers() bool {

@@ -99,8 +99,6 @@ type Job struct {
 	CauseTitle, Filter string
 	// Deadline is nil unless messages stay because of their deadline.
 	Deadline *DeadlineOffer
-	// Elsewhere is a new plan without the messages that have failed at another site.
-	Elsewhere Offer
 	// NeedsBCC says that the plan needs a tick for its route with BCC.
 	NeedsBCC bool
 	// ConsentURL is where to post a plan that reads a queue in use. It is empty unless this one has left such a queue.

@@ -10,19 +10,12 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action/internal/crossing"
-	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 // maxSites limits the sites that a plan names, so that a publisher cannot make a plan of any size.
 const maxSites = 5
-
-// foreignFailure says that a planned message has failed at another site.
-type foreignFailure struct {
-	*crossing.Crossing
-	site string // "" if it may not be shown
-}
 
 // siteCheck finds the dead letters of a redrive that have failed at another site.
 type siteCheck struct {
@@ -30,8 +23,7 @@ type siteCheck struct {
 	judges  map[crossing.Here]*crossing.Judge
 	// censor also redacts for a terminal, which the request's own does not.
 	censor *censor
-	// misjudging has the filters that redaction leads to another verdict on some message.
-	misjudging []string
+	ways   []string // that the plan names
 }
 
 func newSiteCheck(r *Request) *siteCheck {
@@ -51,79 +43,46 @@ func (c *siteCheck) judgeAt(at *Record) *crossing.Judge {
 	return c.judges[here]
 }
 
-// check returns nil unless m has failed elsewhere.
-func (c *siteCheck) check(m archive.Message, at *Record) *foreignFailure {
-	if !crossing.HasLinkHeader(m) {
-		return nil
-	}
-
-	judge := c.judgeAt(at)
-	shown := c.censor.shown(m)
-	if shown.Redacted() {
-		c.misjudging = appendNew(c.misjudging, judge.Misjudging(m, shown)...)
-	}
-
-	how := judge.Of(m)
+// wayOf says how m has come here after it failed at another site, or returns "".
+func (c *siteCheck) wayOf(m archive.Message, at *Record) string {
+	how := c.judgeAt(at).Of(m)
 	if how == nil {
-		return nil
+		return ""
 	}
-	return &foreignFailure{Crossing: how, site: how.Site(shown)}
+
+	way := "by " + how.By
+	if site := how.Site(c.censor.shown(m)); site != "" {
+		way += " from " + strconv.Quote(site)
+	}
+	if len(c.ways) >= maxSites && !slices.Contains(c.ways, way) {
+		return "from further sites"
+	}
+	c.ways = appendNew(c.ways, way)
+	return way
 }
 
-// warnOfOtherSites counts the planned messages that have failed elsewhere, and offers one filter for all queues.
+// whyStaysForeign returns why a message that has come this way is not sent to the queue that its headers name, or "".
+// The consumer of that queue at this site may have done the same job already.
+func (q *queueRun) whyStaysForeign(way string) string {
+	if way == "" || q.To != "" || q.accepts(source.RiskInheritedOrigin) {
+		return ""
+	}
+	return fmt.Sprintf("it failed at another site, and came here %s%s; or --accept %s sends it to this site's queue of the same name",
+		way, needsTarget, source.RiskInheritedOrigin)
+}
+
+// warnOfOtherSites counts the planned messages that have failed elsewhere.
 func (r *run) warnOfOtherSites(p *Plan) {
 	counts := map[string]int{}
-	var keep []string
 	for it := range r.plannedItems {
-		if it.foreign == nil {
-			continue
+		if it.foreignWay != "" {
+			counts[it.foreignWay]++
 		}
-
-		way := it.foreign.way()
-		if counts[way] == 0 && len(counts) >= maxSites {
-			way = "from further sites"
-		}
-		counts[way]++
-		keep = appendNew(keep, it.foreign.Keep)
-	}
-	if keep == nil {
-		return
 	}
 
-	total := 0
 	for _, way := range slices.Sorted(maps.Keys(counts)) {
-		total += counts[way]
 		p.say(fmt.Sprintf("Warning: %s failed at another site, and came here %s.", plural.Of(counts[way], "message"), way))
 	}
-
-	offer := actionplan.Elsewhere{Count: total, Filter: narrowed(r.Filter, keep)}
-	advice := fmt.Sprintf("This plan sends %s to a queue of this site, whose consumer may have handled %[1]s already. To leave %[1]s out, ",
-		plural.Verb(total, "it", "them"))
-	needsRedacted := slices.ContainsFunc(keep, func(condition string) bool { return slices.Contains(r.sites.misjudging, condition) })
-	if needsRedacted && r.censor != nil {
-		p.say(advice + "redrive in a terminal, since this page redacts what the filter reads: " + offer.Filter)
-		return
-	}
-	p.say(advice + "select with: " + offer.Filter)
-	p.elsewhere = offer
-}
-
-func (f *foreignFailure) way() string {
-	if f.site == "" {
-		return "by " + f.By
-	}
-	return "by " + f.By + " from " + strconv.Quote(f.site)
-}
-
-// narrowed returns the filter, which may be nil, with further conditions.
-func narrowed(filter *query.Filter, conditions []string) (text string) {
-	if filter != nil {
-		text = filter.String()
-	}
-	for _, condition := range conditions {
-		text = query.Conjoin(text, condition)
-	}
-	return text
 }
 
 // plannedItems iterates over the messages that will be acted on.

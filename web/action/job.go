@@ -68,8 +68,6 @@ type Job struct {
 	OthersUnknown bool
 	// OthersOffered says that a new plan can include more.
 	OthersOffered bool
-	// Elsewhere is set if the first plan can be made again without the messages that have failed at another site.
-	Elsewhere actionplan.Elsewhere
 	// NeedsBCC says that the plan can be confirmed only together with source.RiskBCC.
 	NeedsBCC bool
 	// Confirmed says that a plan of the job has been confirmed.
@@ -128,7 +126,6 @@ func (j *job) show(p *Plan) {
 
 	j.Total = p.Count
 	j.Rows = p.Rows
-	j.Elsewhere = p.elsewhere
 	j.Summary = j.censor.lines(p.Summary...)
 	j.Targets = j.censor.names(p.Targets)
 	j.Queues = slices.Clone(j.Queues) // earlier copies of the Job share it

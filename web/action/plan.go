@@ -38,7 +38,6 @@ type Plan struct {
 	ticked      []source.Risk          // with the confirmation
 	trialWaived bool                   // by whoever has confirmed it
 	trialResult actionplan.TrialResult // in the question about the rest
-	elsewhere   actionplan.Elsewhere
 }
 
 func (r *run) describe() *Plan {

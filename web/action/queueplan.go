@@ -60,7 +60,7 @@ type item struct {
 	cause          string              // its name, if it is redriven
 	second         *secondFailure      // nil unless it is redriven
 	deadline       *framework.Deadline // nil if it has none
-	foreign        *foreignFailure     // nil unless it is redriven, and has failed at another site
+	foreignWay     string              // empty unless it is redriven, and has failed at another site
 	state          journal.State
 	stored         uint64 // its number in the explorer, if it was chosen there
 	// signature and checksum are those of sentRecord.

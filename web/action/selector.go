@@ -98,6 +98,10 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.selected++
 	out, reason := s.q.prepare(ctx, m, s.q.To, s.sender)
 	it.deadline = out.deadline
+	if reason == "" && s.q.Verb == Redrive {
+		it.foreignWay = s.q.sites.wayOf(m, &s.q.record)
+		reason = s.q.whyStaysForeign(it.foreignWay)
+	}
 	if reason == "" && it.overdue() {
 		reason = whyMissed(it.deadline)
 		s.plan.Overdue.Add(it.deadline.Header, 1)
@@ -128,7 +132,6 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 		it.checksum = checksum
 		it.signature = s.q.sent.sign(s.q.preparer, m, &out)
 		it.second = s.forecast.of(ctx, &out)
-		it.foreign = s.q.sites.check(m, &s.q.record)
 	}
 	s.staying--
 	return s.batch.add(ctx, it, to)

@@ -24,7 +24,7 @@ func DescribeJob(j *action.Job) actions.Job {
 	return actions.Job{
 		ID: j.ID, Verb: string(j.Verb), Stage: string(j.Stage), Asked: j.Asked, Offer: offer, Deadline: deadlineOffer(j),
 		Abandonable: j.Abandonable(), AllFailed: j.Stage == action.Ended && j.Report.Done == 0 && j.Report.Failed > 0,
-		Elsewhere: elsewhereOffer(j), NeedsBCC: j.NeedsBCC, ConsentURL: consentURL(j),
+		NeedsBCC: j.NeedsBCC, ConsentURL: consentURL(j),
 		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines, Routine: j.Routine, Finished: j.Finished,
 		Total: j.Total, Count: j.Count, Done: j.Done, Sent: j.Report.Done,
 		From: j.From, Brokers: j.Brokers, Targets: j.Targets,

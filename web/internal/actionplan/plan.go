@@ -42,13 +42,6 @@ func (o *Overdue) Add(header string, count int) {
 	}
 }
 
-// Elsewhere is the messages of a redrive that have failed at another site.
-type Elsewhere struct {
-	Count int
-	// Filter is the plan's own, narrowed so that it leaves them out.
-	Filter string
-}
-
 // Send is the messages that go to one queue by one route. For a delete it has only Count.
 type Send struct {
 	Target, Route string

@@ -6,7 +6,7 @@
 // If the message still has that address, nothing has dead-lettered it since, so it arrived as a dead letter. A job that
 // crossed and then failed here has the address of the dead-letter exchange instead.
 //
-// Each rule is written as a filter, so that the filter which a plan offers leaves out exactly what the plan has counted.
+// Each rule is a filter that leaves out the dead letters which came one way, and selects all other messages.
 package crossing
 
 import (
@@ -28,8 +28,6 @@ const (
 type Crossing struct {
 	// By is "federation" or "a shovel".
 	By string
-	// Keep is a filter that leaves out the dead letters which came this way, and selects all other messages.
-	Keep string
 
 	header  string
 	siteKey string // of the URI in the header's tables
@@ -96,14 +94,14 @@ func (h Here) shovelled(keep ...string) *Crossing {
 
 func newCrossing(by, header, siteKey, keep string) *Crossing {
 	return &Crossing{
-		By: by, Keep: keep, header: header, siteKey: siteKey,
+		By: by, header: header, siteKey: siteKey,
 		filter: sync.OnceValues(func() (*query.Filter, error) { return query.Compile(keep) }),
 	}
 }
 
 // Of returns how m has come from another site after it failed, or nil if its headers do not show that.
 func (j *Judge) Of(m archive.Message) *Crossing {
-	if !HasLinkHeader(m) {
+	if !hasLinkHeader(m) {
 		return nil
 	}
 
@@ -115,16 +113,6 @@ func (j *Judge) Of(m archive.Message) *Crossing {
 	return nil
 }
 
-// Misjudging returns the filters that select only one of m and its redacted copy.
-func (j *Judge) Misjudging(m, redacted archive.Message) (filters []string) {
-	for _, c := range j.crossings {
-		if (j.verdict(c, m) == query.Yes) != (j.verdict(c, redacted) == query.Yes) {
-			filters = append(filters, c.Keep)
-		}
-	}
-	return filters
-}
-
 func (j *Judge) verdict(c *Crossing, m archive.Message) query.Verdict {
 	filter, err := c.filter()
 	if err != nil {
@@ -133,8 +121,8 @@ func (j *Judge) verdict(c *Crossing, m archive.Message) query.Verdict {
 	return filter.Match(m, j.dialect, &j.scratch)
 }
 
-// HasLinkHeader reports whether federation or a shovel has left its header on m.
-func HasLinkHeader(m archive.Message) bool {
+// hasLinkHeader reports whether federation or a shovel has left its header on m.
+func hasLinkHeader(m archive.Message) bool {
 	headers := headersOf(m)
 	_, isFederated := headers.Get(federationHeader)
 	_, isShovelled := headers.Get(shovelHeader)

@@ -107,7 +107,7 @@ func TestOnlyWhatArrivedAsADeadLetterHasFailedElsewhere(t *testing.T) {
 
 		for _, rule := range judge.crossings {
 			if verdict := judge.verdict(rule, m); !c.want && verdict != query.Yes {
-				t.Errorf("%s: got %v from %s, want it selected", name, verdict, rule.Keep)
+				t.Errorf("%s: got %v from %s, want it selected", name, verdict, rule.By)
 			}
 		}
 	}
