@@ -376,7 +376,7 @@ func checkFallbacks(t *testing.T, r *clusterRow) {
 // steerBalanced steers the balanced locator. That puts a queue on the running node with the fewest, so ballast makes it
 // choose the empty node first, then second, and never the row's own.
 func steerBalanced(t *testing.T, r *clusterRow, second *rabbittest.Node) {
-	const moreThanAllCopies = 10
+	const moreThanAllCopies = 20 // each has two queues
 	other := &client{vhost: r.vhost, node: second}
 	other.connect(t)
 	for i := range moreThanAllCopies {
