@@ -15,11 +15,11 @@ const recorderPath = "/webdriver-recorder.js"
 const recorder = `{
 	const record = (text) => sessionStorage.setItem("webdriver-errors", (sessionStorage.getItem("webdriver-errors") ?? "") + text + "\n");
 	addEventListener("error", (event) => record(event.message ? event.message + " in " + event.filename : event.target.outerHTML), true);
-	// Firefox fails the imports that are on their way when another page begins to load.
+	// Firefox and WebKit fail the imports that are on their way when another page begins to load.
 	let isLeaving = false;
 	addEventListener("beforeunload", () => (isLeaving = true));
 	addEventListener("unhandledrejection", ({ reason }) => {
-		if (!isLeaving || !/dynamically imported module/.test(reason)) record(reason + " " + reason?.stack);
+		if (!isLeaving || !/dynamically imported module|Importing a module script failed/.test(reason)) record(reason + " " + reason?.stack);
 	});
 	addEventListener("securitypolicyviolation", (event) => record(event.violatedDirective + " forbids " + event.blockedURI));
 	console.error = (...parts) => record("console.error: " + parts.join(" "));
