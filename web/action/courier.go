@@ -23,6 +23,7 @@ type courier struct {
 	pace    *rate.Limiter  // nil: no limit
 	inbox   sources.Batch
 	sent    *sentRecord // of the whole run; nil unless it is a redrive
+	learned headrooms   // of the whole run
 	// progressed is called when the outcome has changed.
 	progressed func()
 	// anyDone reports whether a message of any queue of the run has gone all the way.

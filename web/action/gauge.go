@@ -13,11 +13,14 @@ import (
 // lookEvery is how long a target's count is believed.
 const lookEvery = 100 * time.Millisecond
 
+// pollerPause is how long a queue's count may stand still although a client takes messages from it.
+const pollerPause = 1500 * time.Millisecond
+
 // gauge watches a target while messages are sent to it.
 //
 // Others may publish to it too, so the room of the plan is not enough. After each look at a queue with a known
 // limit, only half of its room is used before the next look, and the last messages go one at a time. A limit
-// that could not be seen shows when a queue without consumers does not grow by what it has confirmed.
+// that could not be seen shows when the queue does not grow by what it has confirmed: see headroom.
 type gauge struct {
 	c *courier
 	t *target
@@ -35,6 +38,13 @@ type gauge struct {
 	dropping  bool
 	// early is a count that was taken after the latest confirm, and with nothing sent since. It may be the zero Depth.
 	early Depth
+
+	// countedAt is when the latest count was asked for, and roundTrip the shortest time that one has taken.
+	countedAt time.Time
+	roundTrip time.Duration
+	// steps is nil unless the queue may drop messages unseen. stalled says that it has ended the sending.
+	steps   *stepper
+	stalled bool
 }
 
 func newGauge(c *courier, t *target) *gauge { return &gauge{c: c, t: t} }
@@ -56,7 +66,7 @@ func (g *gauge) due(it *item) bool {
 	}
 	after := g.allowed
 	after.take(it)
-	return (g.limited() || !g.t.facts.LimitKnown) && (after.exceeded() || time.Since(g.lookedAt) > lookEvery)
+	return (g.limited() || !g.t.facts.LimitKnown || g.steps != nil) && (after.exceeded() || time.Since(g.lookedAt) > lookEvery)
 }
 
 func (g *gauge) sending(it *item) {
@@ -72,7 +82,25 @@ func (g *gauge) count(ctx context.Context) Depth {
 	if early.Counted {
 		return early
 	}
+
+	defer g.timeCount()()
 	return g.c.depth(ctx, g.t.queue)
+}
+
+// countDuring asks the queue in the same round trip as work. After an error, the result is not Counted.
+func (g *gauge) countDuring(ctx context.Context, work func()) Depth {
+	defer g.timeCount()()
+	d, _ := g.c.broker.DepthDuring(ctx, g.t.queue, work)
+	return d
+}
+
+func (g *gauge) timeCount() (done func()) {
+	g.countedAt = time.Now()
+	return func() {
+		if took := time.Since(g.countedAt); g.roundTrip == 0 || took < g.roundTrip {
+			g.roundTrip = took
+		}
+	}
 }
 
 // look returns why the message must not be sent, or "".
@@ -80,17 +108,36 @@ func (g *gauge) look(ctx context.Context, it *item) (halt string) {
 	now := g.count(ctx)
 	if g.lookedAt.IsZero() {
 		g.base = now
+		g.beginSteps(now)
+	} else {
+		g.observe(now)
 	}
 	g.consumed = g.consumed || now.Consumers > 0
 	defer func() { g.lookedAt = time.Now() }()
 	if g.drops(ctx, now) {
 		return fmt.Sprintf("it was not sent, since queue %q drops messages", g.t.queue)
 	}
-	if !g.limited() {
-		// As with the window, a queue that drops from the start is found out after one message.
-		g.allowed = room{min(max(g.confirmed, 1), maxInFlight), math.MaxInt64}
-		return ""
+	if g.steps != nil {
+		now = g.awaitHeadroom(ctx, now)
 	}
+	if g.stalled {
+		return fmt.Sprintf("it was not sent, since queue %q seems to be full", g.t.queue)
+	}
+
+	// As with the window, a queue that drops from the start is found out after one message.
+	tried := max(g.confirmed, 1)
+	g.allowed = room{min(tried, maxInFlight), math.MaxInt64}
+	if g.limited() {
+		halt = g.allowWithinLimit(ctx, now, it)
+	}
+	if g.steps != nil {
+		g.allowed.messages = min(g.allowed.messages, tried, g.steps.allowance())
+	}
+	return halt
+}
+
+// allowWithinLimit is look for a queue whose limit is known.
+func (g *gauge) allowWithinLimit(ctx context.Context, now Depth, it *item) (halt string) {
 	free, known := g.free(now)
 	if !known || !free.fits(it) {
 		facts, err := g.c.broker.Target(ctx, g.t.queue)
@@ -147,15 +194,12 @@ func (g *gauge) shortfall(now Depth) int64 {
 // drops reports whether the queue seems to be at a limit that could not be seen. A client that polls with
 // basic.get, as Symfony does every second, counts as no consumer either, but it goes on taking messages.
 func (g *gauge) drops(ctx context.Context, now Depth) bool {
-	const pollers = 1500 * time.Millisecond
 	explained := g.t.facts.LimitKnown || g.expires() || now.Ready == 0
 	if g.dropping || (explained && !g.singly()) || g.shortfall(now) <= 0 {
 		return g.dropping
 	}
-	select {
-	case <-ctx.Done():
+	if !sleep(ctx, pollerPause) {
 		return false
-	case <-time.After(pollers):
 	}
 	later := g.c.depth(ctx, g.t.queue)
 	g.consumed = later.Consumers > 0 || later.Ready < now.Ready
@@ -172,6 +216,7 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 		return nil
 	}
 	now := g.count(ctx)
+	g.observe(now)
 	want := g.base.Ready + g.confirmed
 	queue := g.t.queue
 	remark := func(format string, args ...any) {
@@ -186,6 +231,11 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	case g.drops(ctx, now):
 		remark("%s Nobody consumes from it, so it may have dropped them at a limit that could not be seen.", difference(queue, now.Ready, want))
 		return errTargetDrops
+	case g.stalled, g.steps != nil && g.steps.full() && g.t.facts.ExactDepth:
+		remark("%s", g.stoppedGrowing())
+		return errTargetDrops
+	case g.steps != nil && g.steps.stagnant():
+		remark("%s", g.stoppedGrowing())
 	case short > 0:
 		remark("%s It has no consumer, but a client may poll it with basic.get.", difference(queue, now.Ready, want))
 	case g.c.Verb != Restore:

@@ -47,6 +47,7 @@ func (m *putBackMessage) refusal() string {
 func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message, name func(index int) string) (*PutBack, error) {
 	t := &target{queue: queue, routes: map[address]*chosenRoute{}}
 	c := &courier{preparer: &preparer{Request: &Request{Verb: Restore, Queue: queue}, lookup: &lookup{broker: b}}}
+	c.learned = headrooms{}
 	p := &PutBack{courier: c, target: t, gauge: newGauge(c, t), messages: make([]putBackMessage, len(messages))}
 	p.gauge.fromFile = true
 	plan := newPlan(Restore, &Record{Queue: queue})
@@ -215,12 +216,18 @@ func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func
 	var ended atomic.Bool
 	fates := make(chan Fate, len(t.leg))
 	inFlight := 0
+	awaitAll := func() (goesOn bool) {
+		p.awaitConfirms(ctx, fates, inFlight)
+		inFlight = 0
+		return !ended.Load() && ctx.Err() == nil
+	}
 	err := t.c.broker.Send(ctx, route, func(yield func(Message) bool) {
 		for _, it := range t.leg {
 			if p.gauge.due(it) {
-				p.awaitConfirms(ctx, fates, inFlight) // the queue's count includes a message only once it is confirmed
-				inFlight = 0
-				if ended.Load() || ctx.Err() != nil {
+				if p.gauge.steps != nil && inFlight > 0 {
+					p.gauge.countStep(ctx, inFlight, awaitAll, func() {})
+				}
+				if !awaitAll() { // the queue's count includes a message only once it is confirmed
 					return
 				}
 				if reason := p.gauge.look(ctx, it); reason != "" {

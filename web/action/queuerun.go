@@ -39,6 +39,7 @@ func newQueueRun(r Request, part Part, shared *common) *queueRun {
 
 	q := &queueRun{common: shared, part: part}
 	q.preparer = &preparer{Request: &r, lookup: &lookup{asksForBCC: r.onPage}}
+	q.learned = shared.headrooms
 	q.outcome.Label = part.Name
 	return q
 }

@@ -28,6 +28,7 @@ type common struct {
 	budget     limitBudget
 	sites      *siteCheck
 	promised   promisedRoom
+	headrooms  headrooms
 	copies     *copyLedger // nil unless it is a redrive
 	heldQueues int
 	dropped    bool // a requeue has cost messages their last delivery
@@ -45,6 +46,7 @@ func newRun(request Request, parts []Part, planID string) *run {
 		promised: promisedRoom{},
 		sites:    newSiteCheck(&request),
 
+		headrooms:   headrooms{},
 		readsTwice:  len(parts) > 1,
 		connections: map[any]io.Closer{},
 	}}

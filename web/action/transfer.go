@@ -237,6 +237,9 @@ func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
 	}
 	limit := t.window - 1
 	look := t.gauge.due(it)
+	if look && t.gauge.steps != nil && t.inFlight > 0 {
+		t.gauge.countStep(ctx, t.inFlight, func() bool { return t.awaitOutcomes(ctx) }, t.settleMany)
+	}
 	if look && (t.gauge.limited() || t.gauge.singly()) { // the queue's count includes a message only once it is confirmed
 		limit = 0
 	}
@@ -244,7 +247,7 @@ func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
 		t.collectNext(ctx, nil)
 		switch {
 		case t.fitsOneBatch():
-		case !t.gauge.limited() && !t.gauge.boundless() && t.inFlight <= limit:
+		case !t.gauge.limited() && !t.gauge.boundless() && t.gauge.steps == nil && t.inFlight <= limit:
 			t.settleAndCount(ctx)
 			look = look || t.gauge.early.Counted
 		default:
@@ -254,7 +257,25 @@ func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
 	if look && t.goesOn(ctx) {
 		t.halt = t.gauge.look(ctx, it)
 	}
+	if t.inFlight+len(t.unsettled) >= maxInFlight {
+		t.settle()
+	}
 	return t.goesOn(ctx)
+}
+
+// awaitOutcomes collects those of all messages in flight. It returns false if nothing more is to be sent.
+func (t *transfer) awaitOutcomes(ctx context.Context) bool {
+	for t.goesOn(ctx) && t.inFlight > 0 {
+		t.collectNext(ctx, nil)
+	}
+	return t.goesOn(ctx)
+}
+
+// settleMany leaves the few messages of a small step for later, unless they are the run's first.
+func (t *transfer) settleMany() {
+	if len(t.unsettled) >= maxInFlight/4 || !t.c.anyDone() {
+		t.settle()
+	}
 }
 
 func (t *transfer) goesOn(ctx context.Context) bool {
@@ -304,7 +325,7 @@ func (t *transfer) collect(outcomes ...Outcome) {
 
 // settleAndCount counts the target while the acknowledgements are being proven.
 func (t *transfer) settleAndCount(ctx context.Context) {
-	t.gauge.early, _ = t.c.broker.DepthDuring(ctx, t.queue, t.settle) // after an error, it is not Counted
+	t.gauge.early = t.gauge.countDuring(ctx, t.settle)
 }
 
 // settle takes one journal sync and one proof for all that was collected.
