@@ -70,7 +70,7 @@ func TestInputs_APipeIsReadInEveryFormat(t *testing.T) {
 func TestInputs_RefusedPipes(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ input, args, want string }{
-		{dumpWithBody("y\n", 2), "publish --exchange e -", "add --yes"},
+		{dumpWithBody("y\n", 2), "publish --exchange e --management off -", "add --yes"},
 		{"", "publish --exchange e -", "stdin: the file is empty"},
 		{"[]", "publish --exchange e -", "stdin contains no messages"},
 		{"", "replay - -", "named twice"},

@@ -35,7 +35,7 @@ type publishCmd struct {
 	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay. A hyphen (-) means standard input. To publish one message of an unpacked zip export, name its content-header.bin and then its body.bin."`
 
 	connectionFlags `group:"Broker:"`
-	Management      secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, or @FILE, auto (the default) or off. With --to, it shows a length limit that a policy sets."`
+	Management      secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, or @FILE, auto (the default) or off. It shows the length limits that policies set, and the queues behind an exchange."`
 	To              *string       `placeholder:"QUEUE" help:"Put the messages into this queue only, with their routing keys. From an export of several queues, only those recorded for this one are taken." env:"-"`
 	Exchange        *string       `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
 	RoutingKey      *string       `placeholder:"KEY"  help:"Routing key for all messages, instead of each message's own."`
@@ -43,16 +43,18 @@ type publishCmd struct {
 	Count           int           `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
 	Skip            int           `placeholder:"N"    help:"Leave out the first N messages, to continue a run that ended early. --count counts from there." default:"0" env:"-"`
 	Memory          byteSize      `placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})." default:"1GiB"`
-	Direction       string        `placeholder:"WHICH" help:"Which messages to take from a relay export, a packet capture or a tracing log, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
-	Accept          []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the plan names: duplicates, bcc or redacted. Values that --redact has removed are sent as zeros and asterisks. Repeatable." env:"-"`
+	Direction       string        `placeholder:"WHICH" help:"Which messages to take from a relay, a packet capture, a saved firehose or a tracing log, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
+	Accept          []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the plan names: duplicates, bcc, loss or redacted. Values that --redact has removed are sent as zeros and asterisks. Repeatable." env:"-"`
 	DryRun          bool          `                   help:"Print the plan, and change nothing."`
 	Yes             bool          `                   help:"Do not ask for confirmation. Required without a terminal."`
 
 	emptySources []string // that the files record without messages
+	namesBroker  bool     // --amqp is not its default
 }
 
 // AfterApply refuses what cannot be meant.
 func (c *publishCmd) AfterApply(kctx *kong.Context) error {
+	c.namesBroker = slices.ContainsFunc(kctx.Flags(), func(f *kong.Flag) bool { return f.Name == "amqp" && f.Default != c.Amqp.value })
 	if c.To != nil && !typed(kctx, "exchange") { // serve shares the variable
 		c.Exchange = new("")
 	}
@@ -72,21 +74,22 @@ func (c *publishCmd) AfterApply(kctx *kong.Context) error {
 	}
 	for _, risk := range c.Accept {
 		if !slices.Contains(publishRisks(), risk) {
-			return usageError{fmt.Sprintf("--accept %q is not a risk of publish; valid: %s, %s, %s",
-				risk, source.RiskRedacted, source.RiskDuplicates, source.RiskBCC)}
+			return usageError{fmt.Sprintf("--accept %q is not a risk of publish; valid: %s, %s, %s, %s",
+				risk, source.RiskRedacted, source.RiskDuplicates, source.RiskBCC, source.RiskLoss)}
 		}
 	}
 	return nil
 }
 
 func publishRisks() []source.Risk {
-	return []source.Risk{source.RiskRedacted, source.RiskDuplicates, source.RiskBCC}
+	return []source.Risk{source.RiskRedacted, source.RiskDuplicates, source.RiskBCC, source.RiskLoss}
 }
 
 // acceptFromEnvironment reads the variable itself: serve shares it, so other risks in it are not an error.
+// Its loss is that of a drain, and accepts nothing here.
 func (c *publishCmd) acceptFromEnvironment(env environment) {
 	for name := range strings.FieldsSeq(strings.ReplaceAll(env.get(envPrefix+"_ACCEPT"), ",", " ")) {
-		if risk := source.Risk(name); slices.Contains(publishRisks(), risk) {
+		if risk := source.Risk(name); slices.Contains(publishRisks(), risk) && risk != source.RiskLoss {
 			c.Accept = append(c.Accept, risk)
 		}
 	}
@@ -151,12 +154,12 @@ func (c *publishCmd) Run(ctx context.Context, std stdio, line commandLine) error
 	var target *publishTarget
 	if c.To == nil {
 		target = c.exchangeTarget(publisher, parcels)
+		target.room = c.exchangeRoom(ctx, target.parcels)
 	} else {
 		if isBrokerTarget(ctx, cfg, *c.To) {
 			return usageError{"--to takes a queue, and not a broker's address: give that with --amqp"}
 		}
-		access := accessToBroker{connectionFlags: c.connectionFlags, Management: c.Management, Accept: c.Accept}
-		if cfg, err = access.firstConfig(ctx, std.err); err != nil {
+		if cfg, err = c.routerConfig(ctx, std.err); err != nil {
 			return err
 		}
 		router, err := broker.NewRouter(cfg)
@@ -187,6 +190,10 @@ func (c *publishCmd) Run(ctx context.Context, std stdio, line commandLine) error
 	if target.mayDouble() && !c.accepts(source.RiskDuplicates) {
 		return usageError{fmt.Sprintf("nothing was published: the messages were saved from queue %q, which may still have them; "+
 			"to send them all the same, add --accept duplicates", *c.To)}
+	}
+	if c.Yes && len(target.room.Exceeded) > 0 && !c.accepts(source.RiskLoss) {
+		return usageError{"nothing was published: a queue would exceed its length limit; " +
+			"send fewer messages with --count, or add --accept loss"}
 	}
 	if !c.Yes {
 		if err := c.confirm(std); err != nil {

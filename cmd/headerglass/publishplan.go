@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
 )
 
 // The plan lists so many routing keys, and so many messages for each caveat.
@@ -72,12 +73,22 @@ func (c *publishCmd) plan(target *publishTarget, notes []string) []string {
 	if c.To != nil {
 		return lines
 	}
+	return append(lines, c.exchangeRisks(target.room)...)
+}
 
-	unchecked := "Not checked: a queue at its length limit drops its oldest message for each new one, by default."
-	if *c.Exchange != "" {
-		unchecked += " If the exchange has an alternate exchange, a message that only that one routes is confirmed too."
+func (c *publishCmd) exchangeRisks(room action.ExchangeRoom) []string {
+	lines := slices.Clone(room.Exceeded)
+	if len(lines) > 0 && !c.accepts(source.RiskLoss) {
+		lines = append(lines, "To exceed a limit, --yes needs --accept loss.")
 	}
-	return append(lines, unchecked)
+	if !room.Complete {
+		lines = append(lines, "Not checked: routes and length limits that the management API has not shown. "+
+			"A queue at its limit drops its oldest message for each new one, by default.")
+	}
+	if *c.Exchange != "" {
+		lines = append(lines, "If the exchange has an alternate exchange, a message that only that one routes is confirmed too.")
+	}
+	return lines
 }
 
 func (c *publishCmd) redactedCaveat() string {

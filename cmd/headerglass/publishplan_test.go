@@ -140,7 +140,7 @@ func TestPublishFlags_UsageErrors(t *testing.T) {
 		t.Errorf("with the risks of serve in the environment: %s", said)
 	}
 	for flags, want := range map[string]string{
-		"--accept loss":         `"loss" is not a risk of publish; valid: redacted, duplicates, bcc`,
+		"--accept filter":       `"filter" is not a risk of publish; valid: redacted, duplicates, bcc, loss`,
 		"--direction published": "contains no published messages",
 	} {
 		code, said := dryRunWith(t, env, append(strings.Fields(flags), file)...)

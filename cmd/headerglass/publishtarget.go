@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/web/action"
@@ -19,6 +20,8 @@ type publishTarget struct {
 	caveats func(index int) []string
 	// fitting is how many of the messages come before the first one that has no room.
 	fitting int
+	// room is what is known of the queues behind an exchange.
+	room action.ExchangeRoom
 	// savedFromIt is set if the files record the queue as the source of a message.
 	savedFromIt, mayHoldMessages bool
 	// send publishes the messages from an index on. Outcomes count from that index.
@@ -49,6 +52,38 @@ func (c *publishCmd) exchangeTarget(publisher *broker.Publisher, all []parcel) *
 	}
 }
 
+// exchangeRoom knows nothing if the broker cannot be asked. Publishing reports why, and a dry run needs no broker.
+func (c *publishCmd) exchangeRoom(ctx context.Context, parcels []parcel) action.ExchangeRoom {
+	if len(parcels) == 0 || (c.DryRun && !c.namesBroker) {
+		return action.ExchangeRoom{}
+	}
+
+	cfg, err := c.routerConfig(ctx, io.Discard) // the plan says what was not checked
+	if err != nil {
+		return action.ExchangeRoom{}
+	}
+	router, err := broker.NewRouter(cfg)
+	if err != nil {
+		return action.ExchangeRoom{}
+	}
+	defer router.Close()
+
+	return action.CheckExchangeRoom(ctx, router, *c.Exchange, messagesOf(parcels))
+}
+
+func (c *publishCmd) routerConfig(ctx context.Context, stderr io.Writer) (broker.Config, error) {
+	access := accessToBroker{connectionFlags: c.connectionFlags, Management: c.Management, Accept: c.Accept}
+	return access.firstConfig(ctx, stderr)
+}
+
+func messagesOf(parcels []parcel) []action.Message {
+	messages := make([]action.Message, len(parcels))
+	for i, p := range parcels {
+		messages[i] = action.Message(p.Publication)
+	}
+	return messages
+}
+
 // queueTarget asks the broker for the routes into the queue of --to. The publisher only knows the caveats.
 func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, publisher *broker.Publisher, all []parcel) (*publishTarget, error) {
 	const inFlight = 64 // as for an exchange
@@ -76,11 +111,7 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 		return &publishTarget{name: name, notes: notes}, nil
 	}
 
-	messages := make([]action.Message, len(parcels))
-	for i, p := range parcels {
-		messages[i] = action.Message(p.Publication)
-	}
-	plan, err := action.PlanPutBack(ctx, router, *c.To, messages, func(index int) string { return parcels[index].place() })
+	plan, err := action.PlanPutBack(ctx, router, *c.To, messagesOf(parcels), func(index int) string { return parcels[index].place() })
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ type Risk string
 
 // The risks that make a source refuse to read, or warn, unless the user accepts them.
 const (
-	RiskLoss            Risk = "loss"               // drain keeps removed messages in memory only
+	RiskLoss            Risk = "loss"               // drain keeps removed messages in memory only, or publish overfills a queue
 	RiskRedeliveryCount Risk = "redelivery-count"   // each peek counts toward a delivery limit
 	RiskUnknownLimit    Risk = "unknown-limit"      // that limit could not be determined
 	RiskLowLimit        Risk = "low-limit"          // a message is close to that limit

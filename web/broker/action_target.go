@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -24,6 +25,28 @@ func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
 // Target implements action.Broker. For a queue with a byte limit that is not empty, it waits for
 // statistics as long as they can lag.
 func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
+	return r.target(ctx, queue, &sync.Mutex{})
+}
+
+// Targets implements action.Subscribers. The queues wait for their statistics together.
+func (r *Router) Targets(ctx context.Context, queues []string) ([]action.Target, error) {
+	targets := make([]action.Target, len(queues))
+	errs := make([]error, len(queues))
+
+	var turn sync.Mutex
+	var all sync.WaitGroup
+	for i, queue := range queues {
+		all.Go(func() { targets[i], errs[i] = r.target(ctx, queue, &turn) })
+	}
+	all.Wait()
+	return targets, cmp.Or(errs...)
+}
+
+// target uses the Router only while it holds turn.
+func (r *Router) target(ctx context.Context, queue string, turn *sync.Mutex) (action.Target, error) {
+	turn.Lock()
+	defer turn.Unlock()
+
 	var listed management.Queue
 	var possible []policy.Effective
 	var managed bool
@@ -57,7 +80,11 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	// A queue that rejects what does not fit loses nothing, which is not worth the wait.
 	if maxBytes != management.Unlimited && depth.Ready > 0 && managed && t.Overflow != "reject-publish" {
 		bytesTold := false
+		turn.Unlock()
 		usedBytes, bytesKnown, err = awaitReadyBytes(ctx, func() (s *queueStatistics, live action.Depth, err error) {
+			turn.Lock()
+			defer turn.Unlock()
+
 			if !r.getQueue(ctx, queue, &s) {
 				s = nil
 			}
@@ -65,6 +92,7 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 			t.Depth, err = r.Depth(ctx, queue)
 			return s, t.Depth, err
 		})
+		turn.Lock()
 		t.NoStatistics = !bytesKnown && !bytesTold
 	}
 	room := func(limit, used int64, known bool) int64 {

@@ -64,6 +64,8 @@ type Queue struct {
 	Copy bool
 	// Temporary marks an exclusive or auto-delete queue.
 	Temporary bool
+	// HasLengthLimit is set if an argument or a policy that may apply limits its messages or bytes.
+	HasLengthLimit bool
 }
 
 // DeadLettering is when and where a queue dead-letters.

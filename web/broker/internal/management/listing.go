@@ -226,7 +226,10 @@ func (l *Listing) queue(q *Queue) routing.Queue {
 
 		Temporary: q.Exclusive || (q.AutoDelete != nil && *q.AutoDelete),
 	}
-	for _, p := range q.PossiblePolicies(l.Policies) {
+
+	possible := q.PossiblePolicies(l.Policies)
+	queue.HasLengthLimit = min(q.Lowest("max-length", possible), q.Lowest("max-length-bytes", possible)) != Unlimited
+	for _, p := range possible {
 		queue.DeadLettering = appendNew(queue.DeadLettering, q.deadLettering(p))
 	}
 	return queue
