@@ -104,23 +104,25 @@ type parcel struct {
 	source string // as the file records it, or ""
 	number int    // in the file, from 1
 	method wire.Method
+	// recording names the input within which a message can occur once in each direction. It is zero for a single message.
+	recording recording
 	// A message whose body was redacted cannot be sent, so redacted is false for it.
 	redacted, bodyRedacted bool
 	reconstructed, edited  bool
-	wrapper                bool // of the firehose
+	// traced says that it was taken out of a wrapper of the firehose or of a tracing log.
+	traced       bool
+	timestampCut bool // by the firehose
 }
 
-func parcelOf(m archive.Message, file string, number int) parcel {
+func parcelOf(m archive.Message, file string, number int, traces traceReader) parcel {
 	p := parcel{file: file, number: number, method: m.Method(), source: m.Origin().RecordedSource(m.Seq())}
-	if m.Logged() {
-		if isTracedPublication(m.RoutingKey()) { // Parquet has no method for it, and an export names the log as its source
-			p.method, p.source = wire.Publish, ""
-		}
+	if traces.unwraps(m, p.source) {
+		traces.describe(&p, m)
 		m = m.Unwrapped()
+		p.timestampCut = m.TimestampCut()
 	}
 
 	p.Publication = broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()}
-	p.wrapper = m.Traced()
 	p.bodyRedacted = m.BodyRedacted()
 	p.redacted = m.Redacted() && !p.bodyRedacted
 	p.reconstructed = string(m.ConsumerTag()) == wire.ReconstructedTag
@@ -252,6 +254,11 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 			notes = append(notes, fileNotes...)
 		}
 	}
+	parcels, leftOut, err := oneDirection(parcels, c.Direction)
+	if err != nil {
+		return nil, nil, err
+	}
+	notes = append(notes, leftOut...)
 	for i := range parcels {
 		if c.RoutingKey != nil {
 			parcels[i].RoutingKey = []byte(*c.RoutingKey)
@@ -323,25 +330,23 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.S
 	var parcels []parcel
 	var notes []string
 	var logged bool
+	recorded := file.Archive.Origin().RecordedSources()
+	traces := newTraceReader(recorded, c.To)
+	whole := recordingOf(name, file.Format == capture.Parquet, recorded)
 	for m := range file.Archive.Snapshot().Forward(0) {
 		if sources.IsCut(m) && m.BodySize() > uint64(max(c.Memory, 1)) {
 			notes = append(notes, fmt.Sprintf("a body of %s does not fit into --memory %s", plural.Of(m.BodySize(), "byte"), c.Memory))
 		}
-		parcels = append(parcels, parcelOf(m, name, len(parcels)+1))
+		p := parcelOf(m, name, len(parcels)+1, traces)
+		p.recording = whole
+		parcels = append(parcels, p)
 		logged = logged || m.Logged()
 	}
 	c.emptySources = append(c.emptySources, file.Archive.Origin().EmptySources()...)
 	notes = slices.Concat(notes, file.Report.Notes(), file.Report.Changes())
 	if logged {
 		notes = append(notes, "a tracing log does not say whether max_payload_bytes has cut its bodies")
-	} else if file.Format == capture.Parquet {
-		notes = append(notes, repeatsWithoutDirection(parcels)...)
 	}
-	parcels, leftOut := oneDirection(parcels, c.Direction)
-	if len(parcels) == 0 {
-		return nil, nil, usageError{fmt.Sprintf("%s contains no %s messages; remove --direction", name, c.Direction)}
-	}
-	notes = slices.Concat(notes, leftOut, firehoseNotes(parcels))
 	for i, note := range notes {
 		notes[i] = name + ": " + note + "."
 	}

@@ -1,71 +1,113 @@
 package main
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// oneDirection keeps the messages of a file that went one way, and says what it leaves out. A relay
-// and a capture see a message when it is published, and again when it is delivered or returned.
-func oneDirection(all []parcel, direction string) (kept []parcel, notes []string) {
-	ways := map[string][]parcel{}
+// recording is a file, or all Parquet files of one source. A lake begins a new file every few minutes, so a message can
+// be published in one and delivered in another.
+type recording struct {
+	file, source string // one of them is set
+	parquet      bool
+}
+
+func recordingOf(file string, parquet bool, sources []string) recording {
+	if parquet && len(sources) == 1 {
+		return recording{source: sources[0], parquet: true}
+	}
+	return recording{file: file, parquet: parquet}
+}
+
+// oneDirection keeps the messages of each recording that went one way, and says what it leaves out. A relay,
+// a capture and the firehose see a message when it is published, and again when it is delivered or returned.
+func oneDirection(all []parcel, direction string) (kept []parcel, notes []string, err error) {
+	var order []recording
+	parcelsOf := map[recording][]parcel{}
 	for _, p := range all {
-		way := "delivered"
-		switch p.method {
-		case wire.Publish:
-			way = "published"
-		case wire.Return:
-			way = "returned"
+		if p.recording != (recording{}) && parcelsOf[p.recording] == nil {
+			order = append(order, p.recording)
 		}
-		ways[way] = append(ways[way], p)
+		parcelsOf[p.recording] = append(parcelsOf[p.recording], p)
 	}
-	for _, way := range []string{"published", "delivered", "returned"} {
-		n := len(ways[way])
-		switch {
-		case n == 0:
-		case way == direction || (direction == "auto" && kept == nil):
-			kept = ways[way]
-		case way == "returned":
-			notes = append(notes, plural.Of(n, "returned message")+" skipped: a return repeats a published message")
-		default:
-			notes = append(notes, fmt.Sprintf(
-				"%s skipped, so that none is published twice; --direction %s takes %s instead",
-				plural.Of(n, way+" message"), way, plural.Verb(n, "it", "them")))
+
+	chosen := map[recording]map[flow]bool{}
+	for _, r := range order {
+		parcels := parcelsOf[r]
+		name := filesOf(parcels)
+
+		var leftOut []string
+		if chosen[r], leftOut = chooseFlows(parcels, direction); len(chosen[r]) == 0 {
+			return nil, nil, usageError{fmt.Sprintf("%s contains no %s messages; remove --direction", name, direction)}
+		}
+		if r.parquet {
+			leftOut = append(repeatsWithoutDirection(parcels), leftOut...)
+		}
+		for _, note := range leftOut {
+			notes = append(notes, name+": "+note+".")
 		}
 	}
-	return kept, notes
+
+	skipped := func(p parcel) bool { return p.recording != (recording{}) && !chosen[p.recording][p.flow()] }
+	return slices.DeleteFunc(all, skipped), notes, nil
 }
 
-func isTracedPublication(wrapperKey []byte) bool {
-	return bytes.HasPrefix(wrapperKey, []byte("publish."))
+// filesOf names the files of one recording.
+func filesOf(parcels []parcel) string {
+	first := parcels[0].file
+	if parcels[len(parcels)-1].file == first {
+		return first
+	}
+	return first + " with the other files of its source"
 }
 
-// firehoseNotes warn that a saved firehose is sent as it was saved, which is right only for a consumer of traces.
-func firehoseNotes(parcels []parcel) []string {
-	var wrappers, publications int
+// flow is a direction among the traced messages, or among the others. An export of several queues can have both
+// kinds, and the traced publications do not stand for what waits in the other queues.
+type flow struct {
+	direction string
+	traced    bool
+}
+
+func (p parcel) flow() flow {
+	switch p.method {
+	case wire.Publish:
+		return flow{"published", p.traced}
+	case wire.Return:
+		return flow{"returned", p.traced}
+	}
+	return flow{"delivered", p.traced}
+}
+
+// chooseFlows takes one direction of each kind, and says what that leaves out.
+func chooseFlows(parcels []parcel, wanted string) (chosen map[flow]bool, notes []string) {
+	counts := map[flow]int{}
 	for _, p := range parcels {
-		if p.wrapper {
-			wrappers++
-		}
-		if p.wrapper && isTracedPublication(p.RoutingKey) {
-			publications++
-		}
-	}
-	if wrappers == 0 {
-		return nil
+		counts[p.flow()]++
 	}
 
-	return []string{fmt.Sprintf("%s of RabbitMQ's firehose, for %s and %s. Wrappers are sent, and not the messages in them: "+
-		"consumers get the firehose's routing keys and headers, and each body once for every time that it was traced",
-		plural.Of(wrappers, "wrapper"), plural.Of(publications, "publication"), deliveries(wrappers-publications))}
-}
-
-func deliveries(n int) string {
-	return fmt.Sprintf("%d %s", n, plural.Verb(n, "delivery", "deliveries"))
+	chosen = map[flow]bool{}
+	for _, traced := range []bool{false, true} {
+		found := false
+		for _, direction := range []string{"published", "delivered", "returned"} {
+			switch n := counts[flow{direction, traced}]; {
+			case n == 0:
+			case direction == wanted || (wanted == "auto" && !found):
+				chosen[flow{direction, traced}] = true
+				found = true
+			case direction == "returned":
+				notes = append(notes, plural.Of(n, "returned message")+" skipped: a return repeats a published message")
+			default:
+				notes = append(notes, fmt.Sprintf(
+					"%s skipped, so that none is published twice; --direction %s takes %s instead",
+					plural.Of(n, direction+" message"), direction, plural.Verb(n, "it", "them")))
+			}
+		}
+	}
+	return chosen, notes
 }
 
 // repeatsWithoutDirection warns of messages that may be one message twice, in a Parquet file that
@@ -77,7 +119,7 @@ func repeatsWithoutDirection(parcels []parcel) (notes []string) {
 	}
 	distinct := map[content]bool{}
 	for _, p := range parcels {
-		if p.method != wire.Deliver {
+		if p.method != wire.Deliver || p.traced {
 			return nil
 		}
 		distinct[content{string(p.RoutingKey), sha256.Sum256(p.Body)}] = true

@@ -2,9 +2,11 @@ package main
 
 import (
 	"fmt"
+	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
@@ -75,21 +77,90 @@ func TestNodePublishSendsEachMessageOfATracingLogOnce(t *testing.T) {
 	expectOrders(log)
 }
 
-func TestNodePublishSaysThatASavedFirehoseHasWrappers(t *testing.T) {
+func TestNodePublishSendsEachMessageOfARelaysLakeOnce(t *testing.T) {
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
-	a.queue("firehose", nil)
+	a.filled("earlier", nil, 1)
 	a.queue("orders", nil)
-	noError(t, a.ch.QueueBind("firehose", "publish.", "amq.rabbitmq.trace", false, nil))
-	noError(t, a.ch.QueueBind("firehose", "deliver.orders", "amq.rabbitmq.trace", false, nil))
-	a.startTracing(t)
-	a.put("", "orders", 0, 3)
-	a.expect("orders", "0 1 2")
-	a.untilWaiting(t, "firehose", 6)
+	a.exchange("shop", "topic", "orders", "order.#")
 
-	file := a.saveAndPurge("firehose.jsonl", map[string]int{"firehose": 6}, "firehose")
-	plan := asked(t, "", "publish", "--exchange", "shop", "--dry-run", file)
-	if !strings.Contains(plan, "6 wrappers of RabbitMQ's firehose, for 3 publications and 3 deliveries") {
-		t.Errorf("the plan does not name the wrappers:\n%s", plan)
+	node, err := url.Parse(a.url)
+	noError(t, err)
+	relay := startChild(t, nil, "relay", "--listen", "127.0.0.1:0", "--listen-amqp", "127.0.0.1:0", "--amqp", "amqp://"+node.Host, "--lake", a.dir)
+	node.Host, _, _ = strings.Cut(relay.site, " ")
+	conn, err := amqp.Dial(node.String())
+	noError(t, err)
+	direct := a.ch
+	a.ch, err = conn.Channel()
+	noError(t, err)
+
+	a.expect("earlier", "0") // the lake begins with a delivery
+	a.put("shop", "order.placed", 0, 3)
+	a.put("shop", "order.placed", 2, 3) // the same bytes again are another publication
+	a.expect("orders", "0 1 2 2")
+	noError(t, conn.Close())
+	a.ch = direct
+	relay.end(t)
+
+	files, err := filepath.Glob(filepath.Join(a.dir, "source=*", "*", "*", "*.parquet"))
+	noError(t, err)
+	plan, _ := a.ask(exitOK, append([]string{"publish", "--exchange", "shop", "--yes"}, files...)...)
+	wantSaid(t, plan, "5 delivered messages skipped")
+	a.expect("orders", "0 1 2 2")
+	a.expectOnly(map[string]int{})
+}
+
+func TestNodeCompatPublishSendsEachMessageOfASavedFirehoseOnce(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	for _, queue := range []string{"firehose", "orders", "audit", "replayed", "empty"} {
+		a.queue(queue, nil)
 	}
+	a.exchange("shop", "topic", "orders", "order.#", "audit", "#")
+	a.exchange("staging", "topic", "replayed", "order.placed")
+	for _, key := range []string{"publish.shop", "deliver.orders", "deliver.audit"} {
+		noError(t, a.ch.QueueBind("firehose", key, "amq.rabbitmq.trace", false, nil))
+	}
+	a.filled("dlq", nil, 2)
+	a.startTracing(t)
+	a.put("shop", "order.placed", 0, 3, func(m *amqp.Publishing) { m.Timestamp = time.Unix(time.Now().UnixMilli(), 0) })
+	a.expect("orders", "0 1 2")
+	a.expect("audit", "0 1 2")
+	a.untilWaiting(t, "firehose", 9)
+
+	several := a.saveAndPurge("several.jsonl", map[string]int{"firehose": 9, "dlq": 2}, "firehose", "dlq", "empty")
+	alone := filepath.Join(a.dir, "firehose.jsonl")
+	asked(t, "", "export", several, "-q", "$queue = firehose", "--out", alone)
+
+	expectOrders := func(queue string) {
+		for i, d := range a.expect(queue, "0 1 2") {
+			if d.RoutingKey != "order.placed" || d.MessageId != fmt.Sprint(i) || len(d.Headers) != 1 || fmt.Sprint(d.Headers["i"]) != d.MessageId {
+				t.Errorf("got %s with %v under %q, want order %d as it was published", d.MessageId, d.Headers, d.RoutingKey, i)
+			}
+		}
+	}
+	for _, file := range withExports(t, alone) {
+		plan, _ := a.ask(exitOK, "publish", "--exchange", "staging", "--yes", file)
+		wantSaid(t, plan, "6 delivered messages skipped", "3 messages with a timestamp that the firehose may have cut")
+		expectOrders("replayed")
+	}
+	api := "|--management|" + a.management
+	a.publishTo(exitOK, "replayed", alone+api)
+	expectOrders("replayed")
+
+	a.publishTo(exitOK, "empty", several+api, "Nothing was published")
+	a.publishTo(exitOK, "dlq", several+api)
+	a.expect("dlq", "0 1")
+	for _, file := range []string{alone, several} {
+		a.publishTo(exitOK, "firehose", file+api)
+		for _, d := range a.take("firehose", 9, false) {
+			if d.Headers["exchange_name"] != "shop" {
+				t.Errorf("got the headers %v, want the wrapper back in its own queue", d.Headers)
+			}
+		}
+	}
+
+	a.publishTo(exitOK, "orders", alone+api+"|--direction|delivered", "leaves out 3 messages")
+	expectOrders("orders")
+	a.expectOnly(map[string]int{"firehose": 3}) // the traces of those last deliveries
 }

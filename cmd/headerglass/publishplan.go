@@ -37,6 +37,9 @@ func (c *publishCmd) plan(target *publishTarget, notes []string) []string {
 		if p.reconstructed {
 			texts = append(texts, "reconstructed from another tool's JSON, so the types of their headers are guesses")
 		}
+		if p.timestampCut {
+			texts = append(texts, "with a timestamp that the firehose may have cut to 32 bits")
+		}
 		if p.edited {
 			texts = append(texts, "edited, and so not as the broker delivered them")
 		}

@@ -96,17 +96,37 @@ func TestPublishPlan_DirectionsInEveryFormat(t *testing.T) {
 	}
 }
 
-func TestPublishPlan_ParquetWithoutDirections(t *testing.T) {
-	t.Parallel()
+// lakeOf replays an export into a lake, and returns its files.
+func lakeOf(t *testing.T, export string) []string {
+	t.Helper()
 	dir := t.TempDir()
-	r := replayFiles(t, "--lake", dir, writeFile(t, filepath.Join(t.TempDir(), "relay.jsonl"), relayedOrder()))
+	r := replayFiles(t, "--lake", dir, writeFile(t, filepath.Join(t.TempDir(), "relay.jsonl"), export))
 	r.awaitReplayed(t)
 	r.end(t)
 	files, err := filepath.Glob(filepath.Join(dir, "*", "*", "*", "*.parquet"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, said := dryRun(t, files...)
+	return files
+}
+
+func TestPublishPlan_ALakeKeepsDirections(t *testing.T) {
+	t.Parallel()
+	_, said := dryRun(t, lakeOf(t, relayedOrder())...)
+	wantSaid(t, said, "1 message of 1 file", "2 delivered messages skipped", "1 returned message skipped")
+
+	nextHour := strings.Replace(lineWith("order", ""), "T12:", "T13:", 1)
+	files := lakeOf(t, lineWith("earlier", "")+relayedOrder()+nextHour)
+	if len(files) != 3 {
+		t.Fatalf("got %q, want a file of deliveries before and after the publication's", files)
+	}
+	_, said = dryRun(t, files...)
+	wantSaid(t, said, "1 message of 1 file", "4 delivered messages skipped", "1 returned message skipped")
+}
+
+func TestPublishPlan_ParquetWithoutDirections(t *testing.T) {
+	t.Parallel()
+	_, said := dryRun(t, lakeOf(t, strings.Repeat(lineWith("order", ""), 4))...)
 	wantSaid(t, said, "4 messages of 1 file", "3 messages with the routing key and body of an earlier one")
 }
 

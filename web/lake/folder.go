@@ -20,6 +20,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 const (
@@ -86,6 +87,8 @@ type Keeper struct {
 	read  uint64 // the last message that was looked at
 	dedup dedup
 	open  *unfinished
+	// directed says that the source has publications too, so that its files need the column method.
+	directed bool
 	// leftovers are unfinished files that could not be removed yet.
 	leftovers []string
 
@@ -297,6 +300,9 @@ func (k *Keeper) some() (more bool, err error) {
 func (k *Keeper) one(m archive.Message, status source.Status) error {
 	at := m.Received().UTC()
 	hour := filepath.Join(at.Format("date=2006-01-02"), at.Format("hour=15"))
+	if err := k.noteDirection(m, status); err != nil {
+		return err
+	}
 	if k.open != nil && (k.open.hour != hour || k.open.bytes >= k.cfg.MaxBytes-2*groupBytes ||
 		len(k.dedup.pending) >= maxFingerprints) {
 		if err := k.finish(); err != nil {
@@ -334,8 +340,26 @@ func (k *Keeper) begin(m archive.Message, hour string) error {
 		_ = os.Remove(u.name)
 		return err
 	}
+	if k.directed {
+		u.w.KeepMarks()
+	}
 	k.open = u
 	return nil
+}
+
+// noteDirection ends a file that may lack the column method before the first message that is no delivery. Without that
+// column, a publication and its delivery would be read back as two messages.
+func (k *Keeper) noteDirection(m archive.Message, status source.Status) error {
+	delivered := m.Method() != wire.Publish && m.Method() != wire.Return
+	if k.directed || (delivered && status.Mode != source.Relayed) {
+		return nil
+	}
+
+	k.directed = true
+	if k.open == nil {
+		return nil
+	}
+	return k.finish()
 }
 
 // fileCounter counts what goes to the file.

@@ -107,7 +107,7 @@ func (w *Writer) SetDialect(d *fieldtable.Dialect) {
 	w.dialect = d
 }
 
-// KeepMarks gives the file the column redacted whatever its first message is. It has no effect
+// KeepMarks gives the file the columns redacted and method whatever its first message is. It has no effect
 // after the first Write.
 func (w *Writer) KeepMarks() { w.begin(true) }
 
