@@ -113,7 +113,7 @@ func (g *gauge) awaitHeadroom(ctx context.Context, now Depth) Depth {
 // stoppedGrowing describes a queue whose count has not followed the latest steps.
 func (g *gauge) stoppedGrowing() string {
 	return fmt.Sprintf("Queue %q did not grow beyond %d ready messages, as at a length limit that could not be seen. "+
-		"It may have dropped some of its oldest, or a worker has taken them.", g.t.queue, g.steps.peak)
+		"Unless workers took the missing ones, it has dropped its oldest messages, which are not in the journal.", g.t.queue, g.steps.peak)
 }
 
 // sleep returns false if ctx ends first.

@@ -15,6 +15,8 @@ const (
 	// recentSteps is how many steps tell the workers' pace. Fewer than fewestSteps tell nothing.
 	recentSteps = 10
 	fewestSteps = 3
+
+	watchTime = 500 * time.Millisecond
 )
 
 // headroom decides how many messages may go to a queue that can have a length limit which we cannot see. It does no
@@ -35,6 +37,8 @@ type headroom struct {
 	steps  []step
 	doubts []doubt
 	low    lowLimit
+	// watched is the sum of the steps since the budget was used up, until they have taken watchTime.
+	watched step
 }
 
 // tally is a count of ready messages, with none of ours in flight.
@@ -54,8 +58,9 @@ type step struct {
 
 // doubt is a step beyond the peak.
 type doubt struct {
+	step
 	// expected is its top, less what workers usually take.
-	top, expected int64
+	expected int64
 	// hidden says that it has not raised the peak at all.
 	hidden bool
 }
@@ -85,7 +90,7 @@ func (h *headroom) observe(sent int64, glimpse, now tally) {
 	s.starved = h.last.ready == 0 || now.ready == 0
 	if s.top > h.safe() {
 		expected := s.top - h.workers().take(highest.at.Sub(h.last.at))
-		h.doubts = append(h.doubts, doubt{top: s.top, expected: max(expected, h.peak+1), hidden: highest.ready <= h.peak})
+		h.doubts = append(h.doubts, doubt{step: s, expected: max(expected, h.peak+1), hidden: highest.ready <= h.peak})
 	}
 
 	h.low.observe(s, h.last, now, h.peak)
@@ -93,6 +98,7 @@ func (h *headroom) observe(sent int64, glimpse, now tally) {
 	h.doubts = slices.DeleteFunc(h.doubts, func(d doubt) bool { return d.expected <= h.peak })
 	h.steps = append(h.steps[max(len(h.steps)-2*recentSteps, 0):], s)
 	h.last = now
+	h.watchWorkers(s)
 }
 
 // safe is the count that the queue is taken to hold without a drop.
@@ -124,12 +130,34 @@ func (h *headroom) stagnant() bool {
 // spent reports whether the count has stopped following, so that nothing more may go beyond the peak.
 func (h *headroom) spent() bool { return h.low.found || h.doubted() >= h.budget() }
 
-// full reports whether the workers are also too regular to explain that.
+// watchWorkers measures their pace once the budget is used up. It judges that only once, since a measurement that is
+// repeated would sooner or later be low by chance.
+func (h *headroom) watchWorkers(s step) {
+	switch {
+	case !h.spent():
+		h.watched = step{}
+	case h.watched.took < watchTime && s.top <= h.safe():
+		h.watched.missing += s.missing
+		h.watched.took += s.took
+	}
+}
+
+// full reports whether the workers are also too slow to have taken what is missing. Sending ends then, so chance must
+// not explain it, which varies a number of jobs by about its square root.
 func (h *headroom) full() bool {
-	const deviations = 8
-	workers := h.workers()
-	explicable := deviations*workers.deviation + float64(workers.take(workers.average))
-	return h.low.found || (h.spent() && float64(h.doubted()) >= explicable)
+	const deviations = 6
+	const rarely = 0.5 // jobs in a step
+
+	if h.low.found || h.watched.took < watchTime {
+		return h.low.found
+	}
+
+	var missing, usual float64
+	for _, d := range h.doubts {
+		missing += float64(d.missing)
+		usual += float64(h.watched.missing) * d.took.Seconds() / h.watched.took.Seconds()
+	}
+	return usual < rarely*float64(len(h.doubts)) || missing > usual+1+deviations*math.Sqrt(usual)
 }
 
 // allowance returns how many messages may go before the next count. It is 0 while room has to be waited for.
@@ -192,7 +220,7 @@ func (h *headroom) workers() (w workerPace) {
 
 // take returns how many messages the workers can be relied on to take. A rare batch raises the average, but not this.
 func (w workerPace) take(d time.Duration) int64 {
-	if w.deviation > w.perSecond*w.average.Seconds() {
+	if w.deviation > 2*w.perSecond*w.average.Seconds() {
 		return 0
 	}
 	return int64(w.perSecond * d.Seconds())
@@ -226,7 +254,7 @@ func (l *lowLimit) observe(s step, before, now tally, peak int64) {
 		return
 	}
 
-	const jitter, fewestMissing = 1, 4
+	const jitter, fewestMissing = 1, 8
 	level := max(before.ready-now.ready, now.ready-before.ready, peak-now.ready) <= jitter
 	if !level || s.starved || s.missing < fewestMissing || s.top > assumedLimit {
 		l.levelSteps = 0

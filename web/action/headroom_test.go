@@ -2,6 +2,7 @@ package action
 
 import (
 	"math"
+	"math/rand/v2"
 	"testing"
 	"time"
 )
@@ -12,12 +13,17 @@ type cappedQueue struct {
 	batch                 int64
 	every                 time.Duration // 0: no worker
 	now, worked           time.Time
+	random                *rand.Rand // if set, jobs vary in length
 }
 
 func (q *cappedQueue) pass(d time.Duration) {
 	q.now = q.now.Add(d)
 	for q.every > 0 && q.now.Sub(q.worked) >= q.every {
-		q.worked = q.worked.Add(q.every)
+		job := q.every
+		if q.random != nil {
+			job = time.Duration(q.random.ExpFloat64() * float64(job))
+		}
+		q.worked = q.worked.Add(job)
 		q.ready = max(q.ready-q.batch, 0)
 	}
 }
@@ -78,6 +84,20 @@ func TestHeadroomFillsAQueueWithoutALimit(t *testing.T) {
 		var h headroom
 		if sent, steps := q.receive(&h, n); sent != n || steps > mostSteps || h.spent() {
 			t.Errorf("%s: got %d messages in %d steps, spent %t, want %d in %d at most", name, sent, steps, h.spent(), n, mostSteps)
+		}
+	}
+}
+
+func TestHeadroomTakesNoIrregularWorkerForALimit(t *testing.T) {
+	t.Parallel()
+	const n = 500
+	for seed := range uint64(200) {
+		q := cappedQueue{limit: math.MaxInt64, batch: 1, every: 6 * time.Millisecond}
+		q.random = rand.New(rand.NewPCG(seed, 0)) // #nosec G404 -- a model
+
+		var h headroom
+		if sent, _ := q.receive(&h, n); sent != n {
+			t.Errorf("seed %d: got %d messages sent, want %d", seed, sent, n)
 		}
 	}
 }
