@@ -8,6 +8,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func (a *actingOn) limitByPolicy(queue string, definition map[string]any) {
@@ -45,7 +47,12 @@ func (a *actingOn) workSlowly(queue string, interval time.Duration) (finish func
 
 func TestNodeCompatAHiddenLimitCostsATwentiethAtMost(t *testing.T) {
 	t.Parallel()
-	const limit, waiting, moved, size = 100, 90, 200, 10
+	const (
+		limit   = 100
+		waiting = 90
+		moved   = 200
+		size    = 10
+	)
 	sized := func(m *amqp.Publishing) { m.Body = make([]byte, size) }
 
 	for name, tt := range map[string]struct {
@@ -124,6 +131,7 @@ func TestNodeCompatATargetWithoutALimitGetsEverything(t *testing.T) {
 
 // A user without configure cannot tell a stream, whose count stands still for seconds, from a full queue.
 func TestNodeAStreamIsNotTakenForAFullQueue(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.filled("log", amqp.Table{"x-queue-type": "stream"}, 150)

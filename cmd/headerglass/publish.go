@@ -43,7 +43,7 @@ type publishCmd struct {
 	Count           int           `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
 	Skip            int           `placeholder:"N"    help:"Leave out the first N messages, to continue a run that ended early. --count counts from there." default:"0" env:"-"`
 	Memory          byteSize      `placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})." default:"1GiB"`
-	Direction       string        `placeholder:"WHICH" help:"Which messages to take from a relay, a packet capture, a saved firehose or a tracing log, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
+	Direction       string        `placeholder:"WHICH" help:"Which messages to take from a relay, a capture, the firehose or a tracing log, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
 	Accept          []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the plan names: duplicates, bcc, loss or redacted. Values that --redact has removed are sent as zeros and asterisks. Repeatable." env:"-"`
 	DryRun          bool          `                   help:"Print the plan, and change nothing."`
 	Yes             bool          `                   help:"Do not ask for confirmation. Required without a terminal."`

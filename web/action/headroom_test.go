@@ -109,7 +109,8 @@ func TestHeadroomFindsALowLimit(t *testing.T) {
 		q.limit = limit
 
 		var h headroom
-		if q.receive(&h, 2000); !h.full() || q.dropped > assumedLimit+limit {
+		q.receive(&h, 2000)
+		if !h.full() || q.dropped > assumedLimit+limit {
 			t.Errorf("limit %d: got %d drops, full %t, want it found within %d", limit, q.dropped, h.full(), assumedLimit+limit)
 		}
 	}
