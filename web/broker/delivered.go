@@ -14,6 +14,9 @@ type delivered struct {
 	recent *recent      // drain; with a history the recorder's
 	stream *streamPosition
 
+	// warnedUnsaved says that the last attempt to save recent has failed.
+	warnedUnsaved bool
+
 	// These are nil unless a queue is read into an archive.
 	waiting *waitingMessages
 	noTime  *noTimeMarker
@@ -57,7 +60,7 @@ func newDelivered(cfg Config) *delivered {
 // finish is called after a connection: s is the sink that it had.
 func (m *delivered) finish(s *sink) {
 	s.store.finish()
-	if m.recent != nil && s.arrived.Load() > 0 {
+	if m.recent != nil {
 		m.recent.disconnected(s.attempted.Load())
 	}
 }

@@ -83,7 +83,7 @@ func (m *memoryStore) commit(tag uint64, redelivered bool) {
 	if f := m.before.print; f != nil {
 		print = f.sum()
 		cycle := m.sink.looks.Load()
-		duplicate := m.dedup.duplicate(print, cycle, redelivered, f.arrived)
+		duplicate := m.dedup.duplicate(print, tag, cycle, redelivered, f.arrived)
 		waited = m.dedup.waited(print, cycle, duplicate)
 		if duplicate {
 			m.writer.Abort()

@@ -273,7 +273,7 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			}
 			print = m.print.sum()
 			m.upgradePrint(x.record, print)
-			if sp.dedup.duplicate(print, x.look, x.redelivered, x.record.Received()) {
+			if sp.dedup.duplicate(print, x.tag, x.look, x.redelivered, x.record.Received()) {
 				sp.dedup.waited(print, x.look, true)
 				sp.sink.counts.known.Add(1)
 				continue
@@ -317,7 +317,7 @@ func (sp *recorder) store(batch []recorded, news []fresh) ([]fresh, error) {
 			sp.sink.aside.add(tag)
 		} else {
 			stored++
-			sp.dedup.stored(news[i].print, tag, last+stored)
+			sp.dedup.stored(news[i].print, tag, records[i].Number())
 			if news[i].waited {
 				waited = append(waited, last+stored)
 			}
@@ -423,21 +423,24 @@ func (c *Consumer) restore() error {
 	}
 	intact := c.cfg.History.Stats().Lost == 0 // otherwise the fingerprints have gaps
 	seq := c.cfg.Archive.Snapshot().Last() - uint64(len(loaded.Prints))
+	if r := c.delivered.recent; r != nil {
+		unremoved := c.cfg.History.Unremoved()
+		for _, print := range loaded.Prints {
+			seq++
+			r.loaded(print, seq, print != 0 && intact && unremoved(seq))
+		}
+		r.disconnected(0)
+		c.saveUnremoved()
+		return nil
+	}
 	for _, print := range loaded.Prints {
 		seq++
-		switch {
-		case print == 0:
-		case c.delivered.recent != nil:
-			c.delivered.recent.stored(print, 0)
-		case c.delivered.seen != nil:
+		if print != 0 && c.delivered.seen != nil {
 			c.delivered.seen.shown(print)
 			if intact {
 				c.delivered.seen.locate(print, seq)
 			}
 		}
-	}
-	if c.delivered.recent != nil {
-		c.delivered.recent.disconnected(0)
 	}
 	return nil
 }

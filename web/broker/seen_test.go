@@ -71,17 +71,18 @@ func TestRecentCountsOffWhatComesAgain(t *testing.T) {
 	at := time.Unix(0, 0)
 	r := newRecent(4)
 	for i, h := range []uint64{1, 2, 3, 3, 4} { // 1 is pushed out
-		r.stored(h, uint64(i+1))
+		r.stored(h, uint64(i+1), 0)
 	}
-	if r.claim(3, true, at) {
+	if r.claim(3, 1, true, at) {
 		t.Error("known before any connection has ended")
 	}
 	r.disconnected(2)
+	r.subscribed(at)
 	for i, tc := range []struct {
 		h    uint64
 		want bool
 	}{{1, false}, {3, true}, {3, true}, {3, false}, {4, true}, {2, true}, {2, false}} {
-		if got := r.claim(tc.h, true, at); got != tc.want {
+		if got := r.claim(tc.h, 1, true, at); got != tc.want {
 			t.Errorf("%d: %d known: %v", i, tc.h, got)
 		}
 	}
@@ -95,38 +96,40 @@ func TestRecentPrefersTwiceToNever(t *testing.T) {
 	for settled, want := range []int{4, 3, 2, 1, 0} {
 		r := newRecent(10)
 		for tag := range uint64(4) {
-			r.stored(7, tag+1)
+			r.stored(7, tag+1, 0)
 		}
-		r.stored(8, 5)
+		r.stored(8, 5, 0)
 		r.disconnected(uint64(settled))
+		r.subscribed(at)
 		known := 0
 		for range 10 {
-			if r.claim(7, true, at) {
+			if r.claim(7, 1, true, at) {
 				known++
 			}
 		}
-		if known != want || !r.claim(8, true, at) {
+		if known != want || !r.claim(8, 1, true, at) {
 			t.Errorf("acknowledged up to %d: %d known, want %d", settled, known, want)
 		}
-		r.stored(7, 1)
-		r.disconnected(0) // tags of the connection before count no more
-		if !r.claim(7, true, at) || r.claim(7, true, at) {
+		r.stored(7, 20, 0)
+		r.disconnected(19) // tags of the connection before count no more
+		if !r.claim(7, 1, true, at) || r.claim(7, 1, true, at) {
 			t.Errorf("acknowledged up to %d: on the next connection not one is known, or more", settled)
 		}
 	}
 	r := newRecent(10)
 	for tag, print := range []uint64{1, 2, 3, 4} {
-		r.stored(print, uint64(tag+1))
+		r.stored(print, uint64(tag+1), 0)
 	}
 	r.disconnected(3)
 	at = at.Add(time.Hour) // however long the broker is away
-	if r.claim(9, false, at) || !r.claim(1, true, at.Add(soon-1)) {
-		t.Error("soon after the first delivery")
+	r.subscribed(at)
+	if r.claim(9, 1, false, at) || !r.claim(1, 1, true, at.Add(soon-1)) {
+		t.Error("soon after the subscription")
 	}
-	if r.claim(2, true, at.Add(soon)) {
+	if r.claim(2, 1, true, at.Add(soon)) {
 		t.Error("one that was acknowledged is known long after")
 	}
-	if !r.claim(4, true, at.Add(soon)) {
+	if !r.claim(4, 1, true, at.Add(soon)) {
 		t.Error("one that was never acknowledged is not known")
 	}
 }

@@ -145,6 +145,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	}
 	s.local.Release()
 	c.delivered.finish(s.sink)
+	c.saveUnremoved()
 	if s.holdEnded != nil {
 		s.holdEnded()
 	}
@@ -405,6 +406,7 @@ func (s *session) acknowledge(ctx context.Context) *Error {
 	settling.Go(func() {
 		settle(s.sink, s.ch, quit, func(width int) bool { return s.resize(ctx, width) })
 	})
+	settling.Go(func() { s.keepConfirming(quit) })
 	s.copier.watch(ctx)
 	e := s.wait(ctx, nil, nil)
 	s.copier.handOverIfLost(e)
@@ -415,6 +417,9 @@ func (s *session) acknowledge(ctx context.Context) *Error {
 	s.sink.store.finish()
 	close(quit)
 	settling.Wait()
+	if e == nil {
+		s.confirmEnd()
+	}
 	s.leave(s.sink.withheld.Load() || len(s.sink.aside.upTo(s.sink.arrived.Load())) > 0)
 	return e
 }

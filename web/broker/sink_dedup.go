@@ -47,9 +47,9 @@ func (d *deduplicator) storedWaiting(seq uint64) {
 
 // duplicate reports whether the message with this fingerprint was stored before. cycle is the
 // number of peek cycles that had ended when it arrived.
-func (d *deduplicator) duplicate(print uint64, cycle uint32, redelivered bool, arrived time.Time) bool {
+func (d *deduplicator) duplicate(print, tag uint64, cycle uint32, redelivered bool, arrived time.Time) bool {
 	if d.before.recent != nil {
-		return d.before.recent.claim(print, redelivered, arrived)
+		return d.before.recent.claim(print, tag, redelivered, arrived)
 	}
 	for ; d.cycles != cycle; d.cycles++ {
 		d.before.seen.end()
@@ -62,7 +62,7 @@ func (d *deduplicator) duplicate(print uint64, cycle uint32, redelivered bool, a
 func (d *deduplicator) stored(print, tag, seq uint64) {
 	switch {
 	case d.before.recent != nil:
-		d.before.recent.stored(print, tag)
+		d.before.recent.stored(print, tag, seq)
 	case d.before.seen != nil:
 		d.before.seen.locate(print, seq)
 	}

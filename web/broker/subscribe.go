@@ -23,6 +23,9 @@ func (s *session) subscribe() *Error {
 	if s.steps.byGet {
 		return s.take(context.Background(), 0, width)
 	}
+	if r := c.delivered.recent; r != nil {
+		r.subscribed(c.now())
+	}
 	e := s.consume(width)
 	if c.cfg.Mode == source.Stream {
 		if e == nil {

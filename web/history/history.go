@@ -115,6 +115,8 @@ type History struct {
 	keyless bool  // the key's own file is still to be written
 	closed  bool
 
+	foundClosed bool // the process before has closed it
+
 	added []logged // of what is not synced yet
 	// readOnly says that it belongs to somebody else, is a copy, or cannot be written.
 	readOnly bool
@@ -413,6 +415,7 @@ func (s *History) readNewest() error {
 			return err
 		}
 		s.took(l, found)
+		s.foundClosed = found.closed
 		s.next = max(s.next, found.next)
 		// what cannot be read stays as it is
 		s.end, s.written, s.roll = l.size, l.size, found.end != l.size

@@ -69,6 +69,7 @@ type scan struct {
 	end      int64  // of the last sound frame
 	damage   []Damage
 	lost     uint64
+	closed   bool // the last sound frame is the mark of Close
 }
 
 // scan reads a log file and calls each for every sound message, with its offset. Its damage has no
@@ -89,6 +90,7 @@ func (l *logFile) scan(until uint64, each func(at int64, f frame, w *window)) (s
 					s.gap(at, at, f.number)
 				}
 				s.end, s.next = end, next
+				s.closed = f.kind == kindClosed
 				if f.kind == kindMessage {
 					s.messages++
 					each(at, f, w)
