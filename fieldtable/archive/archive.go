@@ -100,6 +100,8 @@ type Archive struct {
 
 	overdrawn atomic.Bool // see Overdrawn
 
+	former atomic.Pointer[formerWatch]
+
 	rests     map[uint64]*rest // by sequence number; guarded by the pool's mu
 	restBytes atomic.Int64
 }

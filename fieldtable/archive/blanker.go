@@ -50,6 +50,7 @@ type blanker struct {
 	rules            repeats.Rules
 	traced           bool // the table is that of a record of the firehose
 	tracedProperties fieldtable.Table
+	quotation        quotation
 
 	fills      []blankFill    // what to overwrite
 	edits      []repeats.Edit // the same, in JSON text
@@ -94,11 +95,11 @@ func (b *blanker) hitsDeathsAsText(name []byte) bool {
 // newBlanker returns nil where nothing is to be removed. Messages are read in d, and as those of
 // all read them that disagree with it on where a value ends.
 func newBlanker(r *Redaction, d *fieldtable.Dialect, all []*fieldtable.Dialect) *blanker {
-	if r == nil || len(r.headers)+len(r.properties) == 0 {
+	if r == nil || (r.former && !r.namesValues()) {
 		return nil
 	}
 	b := &blanker{Redaction: r, dialect: d, known: make(map[string]bool)}
-	b.rules = repeats.Rules{Header: b.hits, Properties: r.properties}
+	b.rules = repeats.Rules{Header: b.hits, Properties: r.properties, Former: r.former}
 	for tag := range b.contested {
 		for _, rival := range d.Rivals(byte(tag), all) {
 			i := slices.Index(b.others, rival)
@@ -113,20 +114,33 @@ func newBlanker(r *Redaction, d *fieldtable.Dialect, all []*fieldtable.Dialect) 
 }
 
 // find works out what is to be removed from a payload, which it only reads. Afterwards removed is
-// in order and without overlaps.
-func (b *blanker) find(payload []byte) {
+// in order and without overlaps. ofBody are the secrets of the message's body.
+func (b *blanker) find(payload []byte, ofBody []repeats.Secret) {
+	b.findNamed(payload)
+	b.findVerbatim(payload, ofBody)
+	b.quotation.reset()
+	slices.SortFunc(b.removed, func(a, c Span) int { return cmp.Compare(a.From, c.From) })
+	b.removed = mergeSpans(b.removed)
+}
+
+// findNamed finds the values that a pattern names, and the repeats that their names reveal.
+func (b *blanker) findNamed(payload []byte) {
+	b.quotation.reset()
 	b.fills, b.removed = b.fills[:0], b.removed[:0]
 	b.edits, b.uneditable = b.edits[:0], false
 	h := wire.ViewContentHeader(payload)
 	for p, err := range h.All() {
 		if err != nil {
-			b.unnamed(err, len(payload))
+			if b.namesValues() {
+				b.unnamed(err, len(payload))
+			}
 			break
 		}
 		if slices.Contains(b.properties, p.Name) {
 			octet := byte(0)
 			if _, text := p.Text(); text {
 				octet = '*'
+				b.quotation.addSecret(p.Raw)
 			}
 			b.remove(Span{p.End - len(p.Raw), p.End}, octet)
 		}
@@ -134,8 +148,6 @@ func (b *blanker) find(payload []byte) {
 	if table, ok := h.HeaderTable(); ok {
 		b.table(table, h.HeaderTableOffset())
 	}
-	slices.SortFunc(b.removed, func(a, c Span) int { return cmp.Compare(a.From, c.From) })
-	b.removed = mergeSpans(b.removed)
 }
 
 // unnamed removes what follows damage in the property list: octets whose property is not known.
@@ -165,6 +177,8 @@ func (b *blanker) table(encoded []byte, base int) {
 	if n, ok := t.DeclaredLen(); !ok || uint64(n)+4 > uint64(len(encoded)) {
 		if byName {
 			b.remove(Span{base + min(4, len(encoded)), base + len(encoded)}, '*')
+		} else {
+			b.addText(nil, Span{base + min(4, len(encoded)), base + len(encoded)})
 		}
 		return
 	}
@@ -186,6 +200,7 @@ type walkMode struct {
 	certain bool // what cannot be read: no other reading is any likelier
 
 	repeats repeatMode
+	field   []byte // the name of the field that an array is in
 }
 
 // walk looks through a table or an array that ends at offset end of the outermost table. Its
@@ -196,6 +211,9 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 		b.disputed |= b.contested[v.Tag()]
 		hit := mode.all || mode.named && b.hits(name) && !(mode.top && b.keepsOffset(name, v))
 		payload := Span{b.base + v.End() - len(v.Raw()), b.base + v.End()}
+		if mode.named {
+			mode.field = name
+		}
 		if mode.all {
 			b.fill(Span{b.base + v.Offset() - len(name), b.base + v.Offset()}, '*')
 		}
@@ -204,7 +222,7 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 			if hit && !mode.all && payload.From < payload.To {
 				b.removed = append(b.removed, payload)
 			}
-			inner := walkMode{all: hit, certain: mode.certain, repeats: b.repeatsBelow(name, mode)}
+			inner := walkMode{all: hit, certain: mode.certain, repeats: b.repeatsBelow(name, mode), field: mode.field}
 			if t, ok := v.Table(); ok {
 				inner.named = true
 				b.walk(t.Scan(), v.End(), inner)
@@ -214,23 +232,31 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 		case fieldtable.KindLongStr, fieldtable.KindShortStr:
 			if hit || b.hitsDeathsAsText(name) {
 				b.remove(payload, '*')
+				b.quotation.addSecret(v.Raw())
 			} else if b.isRepeat(name, v, index, mode) {
 				b.removeRepeat(payload, '*')
+				b.quotation.addSecret(v.Raw())
 			} else {
 				b.searchText(name, v.Raw(), payload)
+				b.addText(mode.field, payload)
 			}
 		default:
+			text, isBytes := v.Bytes()
 			if hit {
 				b.remove(payload, 0)
+				b.quotation.addSecret(text)
 			} else if b.isRepeat(name, v, index, mode) {
 				b.removeRepeat(payload, 0)
-			} else if text, ok := v.Bytes(); ok {
+			} else if isBytes {
 				b.searchText(name, text, payload)
+				b.addText(mode.field, payload)
 			}
 		}
 	}
 	if at := s.Offset(); at < end && (mode.all || mode.certain) {
 		b.unreadable(at, end, mode.named)
+	} else {
+		b.addText(nil, Span{b.base + at, b.base + end})
 	}
 }
 

@@ -20,10 +20,15 @@ type heldMessage struct {
 	body     []byte
 }
 
-// holdsBack reports whether a message may repeat a redacted value in its body. A shelf has redacted the body already,
-// or else has it from a release that did not. That may be the only copy, and stays as it is.
+// holdsBack reports whether a message may repeat a redacted value in its body, or its body in a header. A shelf has
+// redacted the body already, or else has it from a release that did not. That may be the only copy, and stays as it is.
 func (w *Writer) holdsBack(d *wire.Delivery, removed []Span) bool {
-	return w.a.cfg.Redact.editsBodies() && w.a.cfg.Shelf == nil && d.BodySize > 0 && !slices.Contains(removed, BodySpan())
+	if w.a.former.Load() != nil {
+		return true
+	}
+
+	r := w.a.cfg.Redact
+	return (r.editsBodies() || r.MayQuoteBody(d)) && w.a.cfg.Shelf == nil && d.BodySize > 0 && !slices.Contains(removed, BodySpan())
 }
 
 func (h *heldMessage) begin(d *wire.Delivery, received time.Time, removed []Span) {
@@ -51,8 +56,9 @@ func (h *heldMessage) end() {
 // search, and has then begun the record.
 func (w *Writer) hold(chunk []byte) bool {
 	h := &w.held
-	if len(h.body) == 0 && !w.a.cfg.Redact.MayEdit(&h.delivery, chunk) {
-		w.begin(&h.delivery, h.received, h.removed)
+	r := w.a.cfg.Redact
+	if len(h.body) == 0 && w.a.former.Load() == nil && !r.MayQuoteBody(&h.delivery) && !r.MayEdit(&h.delivery, chunk) {
+		w.begin(&h.delivery, h.received, h.removed, nil)
 		h.end()
 		return false
 	}
@@ -67,7 +73,9 @@ func (w *Writer) hold(chunk []byte) bool {
 func (w *Writer) release() {
 	h := &w.held
 	h.active = false
-	w.begin(&h.delivery, h.received, append(h.removed, w.blanker.redactBody(&h.delivery, h.body)...))
+	w.reportFormer()
+	marks, secrets := w.blanker.redactBody(&h.delivery, h.body)
+	w.begin(&h.delivery, h.received, append(h.removed, marks...), secrets)
 	w.Body(h.body)
 	h.end()
 }

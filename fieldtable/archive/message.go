@@ -227,17 +227,19 @@ func (m Message) RemovedWithin(from, to int) bool {
 }
 
 // ValueRemoved reports whether some of the payload of v, a value of the message's header table, was
-// removed. JSON text that has only lost values inside it can still be read, and does not count.
+// removed. Text that has only lost some parts can still be read, and does not count.
 func (m Message) ValueRemoved(v *fieldtable.Value) bool {
 	if !m.Redacted() {
 		return false
 	}
-	table := m.Header().HeaderTableOffset()
-	from := table + v.End() - len(v.Raw())
-	if StaysJSON(v) {
-		return m.RemovedWithin(from, from+1)
+	end := m.Header().HeaderTableOffset() + v.End()
+	start, size := m.spans()
+	for s := range readSpans(m.rec[start : start+size]) {
+		if s.Hides(v, end) {
+			return true
+		}
 	}
-	return m.RemovedWithin(from, table+v.End())
+	return false
 }
 
 // HeaderTable is the headers property: a field table with its length octets. See

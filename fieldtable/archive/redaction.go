@@ -20,13 +20,30 @@ import (
 // unreadable, no name in it can be told, so that rest is removed too. Routing keys and the names of
 // headers are not touched. With the pattern $body, no part of the body is stored; its size stays.
 //
-// A value is also removed where the message repeats it, in a header or in the body: see repeated.go.
+// A value is also removed where the message repeats it, in a header or in the body: see repeated.go
+// and verbatim.go.
 type Redaction struct {
 	headers    []glob
 	properties []string
 	body       bool
 	text       string
+	former     bool // see Former
 }
+
+// Former returns r as release c38b438 applied it, which left more repeats. It only serves to recognize the messages in
+// that release's histories. r may be nil.
+func (r *Redaction) Former() *Redaction {
+	if r == nil {
+		return nil
+	}
+
+	former := *r
+	former.former = true
+	return &former
+}
+
+// namesValues reports whether a pattern is for headers or properties.
+func (r *Redaction) namesValues() bool { return len(r.headers)+len(r.properties) > 0 }
 
 // ParseRedaction reads a comma-separated list of patterns. In a pattern * stands for any characters
 // and ? for one, letters match in either case, and \ makes the next character plain. A pattern that
@@ -144,6 +161,8 @@ func (r *Redaction) header(name []byte) bool {
 	switch string(name) {
 	case "x-headerglass-deaths", "x-headerglass-target", "x-headerglass-source", "x-headerglass-overruled":
 		return r.header([]byte("x-death"))
+	case "argsrepr", "kwargsrepr": // Celery prints a task's body into these
+		return r.body && !r.former
 	}
 	return false
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/repeats"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -23,24 +24,37 @@ func (a *Archive) RedactsBodies() bool { return a.cfg.Redact.removesBody() }
 
 // Redact overwrites a content header payload where values are to be removed, and returns where that
 // is, in order. See Redaction.
-func (r *Redactor) Redact(payload []byte) []Span {
+func (r *Redactor) Redact(payload []byte) []Span { return r.redact(payload, nil) }
+
+func (r *Redactor) redact(payload []byte, ofBody []repeats.Secret) []Span {
 	if r.blanker == nil {
 		return nil
 	}
-	r.blanker.find(payload)
+	r.blanker.find(payload, ofBody)
 	removed := slices.Clone(r.blanker.removed)
 	r.blanker.apply(payload)
 	return removed
 }
 
-// RedactBody overwrites the values that a body repeats. d must not be redacted yet, and body may be only the beginning.
-// The result has [BodyValuesSpan] if there were any. It has [BodySpan] if the body is a wrapper that cannot be edited,
-// as when it is compressed: the caller must then drop it.
-func (r *Redactor) RedactBody(d *wire.Delivery, body []byte) []Span {
-	if r.blanker == nil || !r.blanker.editsBodies() {
-		return nil
+// RedactMessage is Redact for d.Header, and also overwrites the values that the body repeats. body may be only the
+// beginning, or nil if neither [Redaction.MayEdit] nor [Redaction.MayQuoteBody] asks for it.
+//
+// ofBody has [BodyValuesSpan] if there were such values. It has [BodySpan] if the body is a wrapper that cannot be
+// edited, as when it is compressed: the caller must then drop it.
+func (r *Redactor) RedactMessage(d *wire.Delivery, body []byte) (ofHeader, ofBody []Span) {
+	var secrets []repeats.Secret
+	if r.blanker != nil && len(body) > 0 {
+		ofBody, secrets = r.blanker.redactBody(d, body)
 	}
-	return r.blanker.redactBody(d, body)
+	return r.redact(d.Header, secrets), ofBody
+}
+
+// Former returns a Redactor for [Redaction.Former].
+func (r *Redactor) Former() *Redactor {
+	if r.blanker == nil {
+		return r
+	}
+	return &Redactor{newBlanker(r.blanker.Former(), r.blanker.dialect, fieldtable.Dialects())}
 }
 
 // LosesWrapper reports whether redaction removes a whole wrapper from a message, and so more than the patterns ask for.
@@ -51,11 +65,11 @@ func (r *Redactor) LosesWrapper(d *wire.Delivery, body []byte) bool {
 // KeepingRepeats returns a copy of a content header payload without the values that the patterns name, but with their
 // repeats. Older histories have the fingerprint of that. It returns nil if no pattern is for headers or properties.
 func (r *Redactor) KeepingRepeats(payload []byte) []byte {
-	if r.blanker == nil {
+	if r.blanker == nil || !r.blanker.namesValues() {
 		return nil
 	}
 
-	r.blanker.find(payload)
+	r.blanker.findNamed(payload)
 	payload = slices.Clone(payload)
 	for _, f := range r.blanker.fills {
 		if !f.repeat {

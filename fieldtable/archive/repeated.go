@@ -66,28 +66,23 @@ func tracedProperties(headers fieldtable.Table) (fieldtable.Table, bool) {
 // searchText looks for JSON in the value of a header, which lies at payload.
 func (b *blanker) searchText(name, text []byte, payload Span) {
 	sneakers := string(name) == "retry_info" && bytes.Contains(text, []byte("num_attempts"))
-	if sneakers && !repeats.Readable(text, true) {
+	if sneakers && b.namesValues() && !repeats.Readable(text, true) {
 		b.uneditable = true
 		b.removeRepeat(payload, '*')
 		return
 	}
 
-	place := repeats.Place{Wrapper: sneakers, Headers: bytes.EqualFold(name, []byte("headers"))}
-	for _, e := range b.rules.Find(text, place) {
+	place := repeats.Place{Wrapper: sneakers, Headers: b.rules.NamesHeaders(name)}
+	edits := b.rules.Find(text, place)
+	if len(edits) > 0 {
+		b.quotation.secrets = repeats.AppendSecrets(b.quotation.secrets, text, edits)
+	}
+	for _, e := range edits {
 		e.From += payload.From
 		e.To += payload.From
 		b.edits = append(b.edits, e)
 		b.removed = append(b.removed, Span{e.From, e.To})
 	}
-}
-
-// StaysJSON reports whether a value is JSON text. It is not a placeholder then, though values inside it may be.
-func StaysJSON(v *fieldtable.Value) bool {
-	text, ok := v.Text()
-	if !ok {
-		text, _ = v.Bytes()
-	}
-	return len(text) > 0 && repeats.MayBeJSON(text)
 }
 
 func (b *blanker) removeRepeat(s Span, octet byte) {
@@ -120,13 +115,13 @@ func isWrapper(d *wire.Delivery, body []byte) bool {
 }
 
 // MayEdit reports whether redaction may change a body that begins with these bytes. A store must then keep the body off
-// the disk until [Redactor.RedactBody] has seen all of it. r may be nil.
+// the disk until [Redactor.RedactMessage] has seen all of it. r may be nil.
 func (r *Redaction) MayEdit(d *wire.Delivery, beginning []byte) bool {
 	return r.editsBodies() && (repeats.MayBeJSON(beginning) || declaresWrapper(d))
 }
 
 func (r *Redaction) editsBodies() bool {
-	return r != nil && !r.body && len(r.headers)+len(r.properties) > 0
+	return r != nil && !r.body && r.namesValues()
 }
 
 // isReadable reports whether all that a wrapper's body repeats can be found. body may be only its beginning.
@@ -134,25 +129,39 @@ func isReadable(d *wire.Delivery, body []byte) bool {
 	return repeats.Readable(body, uint64(len(body)) >= d.BodySize)
 }
 
-// redactBody is [Redactor.RedactBody].
-func (b *blanker) redactBody(d *wire.Delivery, body []byte) []Span {
+// redactBody overwrites the values that a body repeats, and returns the marks for that. secrets are what the message's
+// headers must not quote of it. They may refer to body.
+func (b *blanker) redactBody(d *wire.Delivery, body []byte) (marks []Span, secrets []repeats.Secret) {
+	if b.body {
+		return nil, wholeBodySecret(d, body)
+	}
+
 	wrapper := isWrapper(d, body)
 	if wrapper && !isReadable(d, body) {
-		return []Span{BodySpan()}
+		return []Span{BodySpan()}, wholeBodySecret(d, body)
 	}
 
 	edits := b.rules.Find(body, repeats.Place{Wrapper: wrapper})
 	if len(edits) == 0 {
-		return nil
+		return nil, nil
+	}
+
+	secrets = repeats.AppendSecrets(nil, body, edits)
+	for i := range secrets {
+		secrets[i].Text = bytes.Clone(secrets[i].Text)
 	}
 	for _, e := range edits {
 		e.Apply(body)
 	}
-	return []Span{BodyValuesSpan()}
+	return []Span{BodyValuesSpan()}, secrets
 }
 
 // losesWrapper is [Redactor.LosesWrapper].
 func (b *blanker) losesWrapper(d *wire.Delivery, body []byte) bool {
-	b.find(d.Header)
+	if !b.namesValues() {
+		return false
+	}
+
+	b.findNamed(d.Header)
 	return b.uneditable || (b.editsBodies() && isWrapper(d, body) && !isReadable(d, body))
 }

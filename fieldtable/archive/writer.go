@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/repeats"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -120,10 +121,10 @@ func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []S
 		w.held.begin(d, received, removed)
 		return
 	}
-	w.begin(d, received, removed)
+	w.begin(d, received, removed, nil)
 }
 
-func (w *Writer) begin(d *wire.Delivery, received time.Time, removed []Span) {
+func (w *Writer) begin(d *wire.Delivery, received time.Time, removed []Span, ofBody []repeats.Secret) {
 	if len(w.seg.buf) == 0 { // the first message; archives may have come to the pool meanwhile
 		w.measure()
 	}
@@ -140,7 +141,7 @@ func (w *Writer) begin(d *wire.Delivery, received time.Time, removed []Span) {
 		fixed += 4
 		header = header[:room-4]
 	}
-	redacted := w.redact(header, removed)
+	redacted := w.redact(header, removed, ofBody)
 	if redacted {
 		fixed += 4 + len(w.spans)
 	}
@@ -222,13 +223,13 @@ func (w *Writer) begin(d *wire.Delivery, received time.Time, removed []Span) {
 
 // redact finds what must be removed from a content header payload, adds what was removed before,
 // and reports whether there is anything.
-func (w *Writer) redact(header []byte, before []Span) bool {
+func (w *Writer) redact(header []byte, before []Span, ofBody []repeats.Secret) bool {
 	if w.blanker == nil && len(before) == 0 {
 		return false
 	}
 	var removed []Span
 	if w.blanker != nil {
-		w.blanker.find(header)
+		w.blanker.find(header, ofBody)
 		removed = w.blanker.removed
 		w.losesHeader = w.blanker.uneditable
 	}

@@ -1,6 +1,8 @@
 package facts
 
 import (
+	"slices"
+
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
@@ -43,8 +45,5 @@ func Without(ranges []archive.Span, v fieldtable.Value) bool {
 	if _, ok := ContainerOf(v); ok {
 		return from < v.End() && covered(ranges, from, v.End())
 	}
-	if len(ranges) > 0 && archive.StaysJSON(&v) {
-		return Touched(ranges, from, from+1)
-	}
-	return Touched(ranges, from, v.End())
+	return slices.ContainsFunc(ranges, func(r archive.Span) bool { return r.Hides(&v, v.End()) })
 }

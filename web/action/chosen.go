@@ -15,6 +15,8 @@ import (
 type Chosen struct {
 	// shadow stores a delivery as the explorer would have.
 	shadow sources.Batch
+	// former does that as an older release would have, whose messages a history may hold.
+	former sources.Batch
 	of     *archive.Archive
 	origin archive.Origin
 	others *otherMatches // nil if the messages were picked one by one
@@ -43,6 +45,7 @@ func NewChosen(of *archive.Archive) *Chosen {
 	if of.BodyLimit() == 0 {
 		c.shadow.BodyLimit = -1
 	}
+	c.former = sources.Batch{BodyLimit: c.shadow.BodyLimit, Redact: of.Redaction().Former()}
 	return c
 }
 
@@ -95,6 +98,9 @@ func (c *Chosen) take(m archive.Message, whole journal.Fingerprint) (key journal
 	// The key leaves out what may be a stamp, so that the message is found. The comparison of whole messages
 	// leaves out only what surely is one, so that a doubt makes them ambiguous.
 	key = identityOf(stored, journal.FingerprintOf(stored)).in(c.queue, stamps.No)
+	if stored.Redacted() && !c.awaits(key) {
+		key = c.formerKey(m, key)
+	}
 	one := c.byKey[key]
 	if one == nil {
 		return key, false
@@ -106,6 +112,27 @@ func (c *Chosen) take(m archive.Message, whole journal.Fingerprint) (key journal
 	}
 	one.mixed = one.mixed || whole != one.first
 	return key, one.met <= one.wanted
+}
+
+// awaits reports whether the explorer has stored a message with this key that has not been met yet.
+func (c *Chosen) awaits(key journal.Fingerprint) bool {
+	one := c.byKey[key]
+	return (one != nil && one.met < one.wanted) || (c.others != nil && c.others.unmet[key] > 0)
+}
+
+// formerKey returns the key of m in an older history, or else current. Redacting the stored message again does not give
+// the current key: its headers still quote a value that it has lost, and that can therefore not be searched.
+func (c *Chosen) formerKey(m archive.Message, current journal.Fingerprint) journal.Fingerprint {
+	stored, err := copyInto(&c.former, m)
+	if err != nil {
+		return current
+	}
+
+	key := c.identityOfStored(stored).in(c.queue, stamps.No)
+	if c.awaits(key) || (c.byKey[key] != nil && c.byKey[current] == nil) {
+		return key
+	}
+	return current
 }
 
 // include notes that the plan takes a message that was not chosen. Its chosen twins need not be told from it.

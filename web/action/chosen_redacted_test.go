@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/sources"
@@ -29,6 +30,36 @@ func TestChosenFindsAMessageWithARedactedRepeat(t *testing.T) {
 
 	delivered := store(nil)
 	for history, stored := range map[string]archive.Message{"older": delivered, "newer": store(redaction)} {
+		c := NewChosen(archive.New(archive.Config{Redact: redaction}))
+		c.Add(stored)
+		c.reset()
+		if _, found := c.take(delivered, journal.FingerprintOf(delivered)); !found {
+			t.Errorf("the message of the %s history is not found", history)
+		}
+	}
+}
+
+func TestChosenFindsAMessageWhoseHeaderQuotesARedactedValue(t *testing.T) {
+	redaction, err := archive.ParseRedaction("token,$body")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	body := []byte("card 4111")
+	size := uint64(len(body))
+	headers := map[string]any{"token": "s3cr3t-token", "error": "s3cr3t-token may not pay with card 4111"}
+	header := wire.AppendContentHeaderPayload(nil, size, encode.Properties(map[string]any{"headers": headers})...)
+	store := func(r *archive.Redaction) archive.Message {
+		batch := sources.Batch{Redact: r}
+		m, err := batch.Put(wire.Delivery{Header: header, BodySize: size}, time.Unix(1, 0), body, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m
+	}
+
+	delivered := store(nil)
+	for history, stored := range map[string]archive.Message{"older": store(redaction.Former()), "newer": store(redaction)} {
 		c := NewChosen(archive.New(archive.Config{Redact: redaction}))
 		c.Add(stored)
 		c.reset()

@@ -14,6 +14,8 @@ type delivered struct {
 	recent *recent      // drain; with a history the recorder's
 	stream *streamPosition
 
+	// restored says that seen has fingerprints of an earlier process.
+	restored bool
 	// warnedUnsaved says that the last attempt to save recent has failed.
 	warnedUnsaved bool
 

@@ -44,6 +44,7 @@ type recorder struct {
 	c        *Consumer
 	sink     *sink
 	redactor *archive.Redactor
+	former   *archive.Redactor // for peekedByOlderRelease
 	in       chan recorded
 	waiting  atomic.Int64 // bytes of what was offered and is not on disk
 	quit     chan struct{}
@@ -75,6 +76,7 @@ func newRecorder(c *Consumer, s *sink) *recorder {
 		dedup:    deduplicator{before: c.delivered, sink: s},
 		noStream: c.refuseNoStream(),
 	}
+	sp.former = sp.redactor.Former()
 	s.holds = c.holds
 	sp.done.Go(sp.run)
 	return sp
@@ -279,7 +281,7 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 				continue
 			}
 		}
-		duplicate := sp.peekedWithRepeats(x.record)
+		duplicate := sp.peekedByOlderRelease(x.record)
 		x.record.Seal(sp.redactor, print)
 		duplicate = duplicate || sp.peekedBeforeRestart(x.record)
 		waited := sp.dedup.waited(print, x.look, duplicate)
@@ -437,6 +439,7 @@ func (c *Consumer) restore() error {
 		seq++
 		if print != 0 && c.delivered.seen != nil {
 			c.delivered.seen.shown(print)
+			c.delivered.restored = true
 			if intact {
 				c.delivered.seen.locate(print, seq)
 			}

@@ -3,6 +3,7 @@ package broker
 import (
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/history"
 )
@@ -98,20 +99,26 @@ func (sp *recorder) peekedBeforeRestart(r *history.Record) bool {
 	return m.print.route != reading.ByCopy && m.seen.claim(storable)
 }
 
-// peekedWithRepeats is peekedBeforeRestart for the records of releases that redacted a value only where a pattern named
-// it. Their fingerprints cover the repeats of that value, so r must not be sealed yet, and the result is never stored.
-func (sp *recorder) peekedWithRepeats(r *history.Record) bool {
+// peekedByOlderRelease is peekedBeforeRestart for the records of releases that left more repeats of a redacted value.
+// Their fingerprints cover those repeats, so r must not be sealed yet, and the result is never stored.
+func (sp *recorder) peekedByOlderRelease(r *history.Record) bool {
 	m := sp.c.delivered
-	if m.seen == nil || m.print.route == reading.ByCopy {
+	if !m.restored || m.print.route == reading.ByCopy || sp.c.cfg.Archive.Redaction() == nil {
 		return false
 	}
 
-	d := r.Delivery()
-	if d.Header = sp.redactor.KeepingRepeats(d.Header); d.Header == nil {
-		return false
+	claim := func(d wire.Delivery, withBody *history.Record) bool {
+		print, err := m.print.withWholeTimestamp(d, r.Received(), withBody.Body)
+		return err == nil && m.seen.claim(^print)
 	}
-	print, err := m.print.withWholeTimestamp(d, r.Received(), r.Body)
-	return err == nil && m.seen.claim(^print)
+
+	d := r.Delivery()
+	if d.Header = sp.former.KeepingRepeats(d.Header); d.Header != nil && claim(d, r) {
+		return true
+	}
+
+	former := r.SealedCopy(sp.former)
+	return former.Redacted() && claim(former.Delivery(), former)
 }
 
 // claim reports whether a message with this fingerprint was loaded from the history and has not

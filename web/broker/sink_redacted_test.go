@@ -20,11 +20,16 @@ import (
 // returns what the history holds afterwards.
 func (c *client) readRedacted(t *testing.T, mode source.Mode, dir, patterns string, n uint64) archive.Snapshot {
 	t.Helper()
+	return c.readRedactedInto(t, openHistory(t, dir, history.Config{}), mode, patterns, n)
+}
+
+// readRedactedInto closes h.
+func (c *client) readRedactedInto(t *testing.T, h *history.History, mode source.Mode, patterns string, n uint64) archive.Snapshot {
+	t.Helper()
 	redaction, err := archive.ParseRedaction(patterns)
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := openHistory(t, dir, history.Config{})
 	a := archive.New(archive.Config{Redact: redaction, Shelf: h})
 	cfg := Config{URL: c.url(), Queue: "q", Mode: mode, History: h, Archive: a}
 	if mode == source.Stream {
@@ -184,6 +189,44 @@ func TestNodeRedactedRepeatsAreStoredOnce(t *testing.T) {
 	}
 	if files := readAll(t, newer); strings.Contains(files, "s3cr3t") || !strings.Contains(files, `{"token":"stays"}`) {
 		t.Errorf("the history has a secret, or lacks another body: %q", files)
+	}
+}
+
+func TestNodeQuotedSecretsAreStoredOnce(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.declare(t, "q", nil)
+	for _, p := range []amqp.Publishing{
+		{Headers: amqp.Table{"token": "s3cr3t-token", "x-exception-message": "refused s3cr3t-token"}, Body: []byte("plain")},
+		{Headers: amqp.Table{"x-exception-message": "cannot read s3cr3t-body"}, Body: []byte("s3cr3t-body")},
+		{Headers: amqp.Table{"argsrepr": "('s3cr3t',)", "kwargsrepr": "{}"}, Body: []byte("[]")},
+		{Headers: amqp.Table{"token": "s3cr3t"}, Body: []byte(`{"originalHeaders":{"token":"s3cr3t"}}`)},
+		{Headers: amqp.Table{"token": "s3cr3t", "wrapped": `{"original":" {\"headers\":{\"token\":\"s3cr3t\"}}"}`}, Body: []byte("{}")},
+		{Headers: amqp.Table{"error": "refused s3cr3t-token"}, Body: []byte(`{"headers":{"token":"s3cr3t-token"}}`)},
+	} {
+		must(t, c.Publish("", "q", false, false, p))
+	}
+	c.ready(t, "q", 6)
+
+	origin := history.Origin{Nodes: []string{"127.0.0.1:18351"}, VHost: "/", Queue: "q"} // as in the manifests
+	for _, h := range []struct {
+		name, patterns string
+		secrets        int // that the patterns leave
+	}{{"token", "token", 3}, {"body", "$body", 6}, {"both", "token,$body", 1}} {
+		// Release c38b438 has peeked the same messages into this history, with the same patterns.
+		older := historyFromTestdata(t, "testdata/verbatim-c38b438/"+h.name)
+		newer := filepath.Join(t.TempDir(), "newer")
+		for _, dir := range []string{older, older, newer, newer} {
+			opened := openHistory(t, dir, history.Config{Source: &history.Source{Origin: origin, Mode: source.Peek}})
+			if got := c.readRedactedInto(t, opened, source.Peek, h.patterns, 6).Last(); got != 6 {
+				t.Fatalf("%s: the %s history has %d of 6 messages", h.patterns, filepath.Base(dir), got)
+			}
+			c.ready(t, "q", 6)
+		}
+
+		if files := readAll(t, newer); strings.Count(files, "s3cr3t") != h.secrets {
+			t.Errorf("%s: want %d secrets in %q", h.patterns, h.secrets, files)
+		}
 	}
 }
 

@@ -229,6 +229,10 @@ type Series struct {
 // the archive's writer meanwhile, and may be called once. The error is that of ctx, ErrFull, or an *Error
 // that says where the file could not be read on; what came before it is in the archive and counted.
 func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
+	if r := cfg.Archive.Redaction(); r != nil { // a body can show what a header repeats
+		cfg.BodyLimit = max(cfg.BodyLimit, r.NeededOfBody())
+		cfg.FirstBodies = 0
+	}
 	keep := retentionOf(cfg)
 	s := streams{
 		recorder{archive: cfg.Archive, writer: cfg.Archive.Writer()},

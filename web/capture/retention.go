@@ -25,7 +25,8 @@ func retentionOf(cfg Config) retention {
 	)
 	memory := int(min(cfg.Archive.Stats().MaxBytes, math.MaxInt/2))
 
-	r := retention{prefix: min(cfg.Archive.BodyLimit(), memory), whole: cfg.Archive.WholeBodyLimit()}
+	prefix := max(cfg.Archive.BodyLimit(), cfg.Archive.Redaction().NeededOfBody())
+	r := retention{prefix: min(prefix, memory), whole: cfg.Archive.WholeBodyLimit()}
 	r.inProgress = min(max(r.prefix, maxKept/4*3), max(memory, leastHeadroom))
 	if r.usesSpare() {
 		r.inProgress = min(r.inProgress, max(memory/spareShare, r.whole))

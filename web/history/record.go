@@ -43,6 +43,8 @@ type Record struct {
 	digest hash.Hash
 	// mayEdit keeps the body in memory, because Seal may have to overwrite values in it.
 	mayEdit bool
+	// quotable is a redacted body that a header may quote. It stays in memory until Seal.
+	quotable []byte
 
 	history *History
 }
@@ -105,6 +107,9 @@ func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 	if a := s.sealer.archive; a != nil && a.RedactsBodies() && declared > 0 {
 		r.head[atFlags] |= bodyRedacted
 		r.digest = sha256.New()
+		if a.Redaction().MayQuoteBody(d) {
+			r.quotable = make([]byte, 0, d.BodySize) // no longer than the header, which has arrived
+		}
 	} else if d.BodySize > uint64(max(r.most, 0)) {
 		r.most = -1 // nothing of it needs to be kept
 	} else {
@@ -117,6 +122,7 @@ func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 func (r *Record) Write(chunk []byte) {
 	if r.digest != nil {
 		_, _ = r.digest.Write(chunk)
+		r.quotable = append(r.quotable, chunk[:min(len(chunk), cap(r.quotable)-len(r.quotable))]...)
 		return
 	}
 	if a := r.history.sealer.archive; r.size == 0 && a != nil && a.Redaction() != nil {
@@ -155,7 +161,7 @@ func (r *Record) Discard() {
 }
 
 // Memory is how many octets the record takes in memory, Size how many it will take on disk.
-func (r *Record) Memory() int64 { return int64(len(r.head) + cap(r.body)) }
+func (r *Record) Memory() int64 { return int64(len(r.head) + cap(r.body) + cap(r.quotable)) }
 
 // Size is how many octets the record takes on disk.
 func (r *Record) Size() int64 { return frameBytes + int64(len(r.head)) + r.size }
@@ -166,25 +172,39 @@ func (r *Record) room() int64 { return room(r.Size(), frameBytes+int64(len(r.hea
 // [Loaded.Prints]; where something was removed it is not kept, since with it a removed value could
 // be guessed.
 func (r *Record) Seal(redactor *archive.Redactor, print uint64) {
-	r.redactBody(redactor)
-	r.seal(redactor.Redact(r.head.header()), print)
+	r.seal(r.redact(redactor), print)
 }
 
-// redactBody comes before the redaction of the properties, which tell whether the body is a wrapper.
-func (r *Record) redactBody(redactor *archive.Redactor) {
-	if !r.mayEdit {
-		return
-	}
-
+// redact returns what it has removed from the content header.
+func (r *Record) redact(redactor *archive.Redactor) []archive.Span {
 	d := r.Delivery()
-	removed := redactor.RedactBody(&d, r.body)
+	body := r.quotable
+	if r.mayEdit {
+		body = r.body
+	}
+	r.quotable = nil
+
+	ofHeader, ofBody := redactor.RedactMessage(&d, body)
 	switch {
-	case slices.Contains(removed, archive.BodySpan()):
+	case slices.Contains(ofBody, archive.BodySpan()):
 		r.head[atFlags] |= bodyRedacted
 		r.body, r.size = nil, 0
-	case len(removed) > 0:
+	case len(ofBody) > 0:
 		r.head[atFlags] |= bodyValuesRedacted
 	}
+	return ofHeader
+}
+
+// SealedCopy returns a record that is not sealed as Seal would leave it. The copy is only for reading, and must not be
+// discarded.
+func (r *Record) SealedCopy(redactor *archive.Redactor) *Record {
+	sealed := *r
+	sealed.head = slices.Clone(r.head)
+	if r.mayEdit {
+		sealed.body = slices.Clone(r.body)
+	}
+	sealed.Seal(redactor, 0)
+	return &sealed
 }
 
 // LosesWrapper is [archive.Redactor.LosesWrapper] for a record that is not sealed.

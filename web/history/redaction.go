@@ -95,8 +95,13 @@ func (c *redactionCheck) changes(header []byte, removed []archive.Span) bool {
 
 // changesBody reports whether redaction would change a body. It overwrites body.
 func (c *redactionCheck) changesBody(d wire.Delivery, body []byte) bool {
+	if len(body) == 0 {
+		return false
+	}
+
 	before := sha256.Sum256(body)
-	removed := c.redactor.RedactBody(&d, body)
+	d.Header = slices.Clone(d.Header)
+	_, removed := c.redactor.RedactMessage(&d, body)
 	return slices.Contains(removed, archive.BodySpan()) || sha256.Sum256(body) != before
 }
 

@@ -139,8 +139,7 @@ func (s *History) recordOf(h head, body []byte, redactor *archive.Redactor, prin
 	d.BodySize = uint64(len(body))
 	r := s.NewRecord(&d, h.received())
 	r.Write(body)
-	r.redactBody(redactor)
-	all := slices.Concat(h.removed(), redactor.Redact(r.head.header()))
+	all := slices.Concat(h.removed(), r.redact(redactor))
 	slices.SortFunc(all, func(a, b archive.Span) int { return a.From - b.From })
 	var merged []archive.Span
 	for _, span := range all {

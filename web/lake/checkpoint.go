@@ -91,6 +91,7 @@ func (k *Keeper) commit(last uint64, temporary, final string) error {
 		_ = durable.OS{}.SyncDir(filepath.Dir(final)) // the rename has committed, and cannot be taken back
 	}
 	k.dedup.commit()
+	k.former.forgetUpTo(last)
 	k.done = last
 	if needed {
 		if err := durable.Rename(next, filepath.Join(k.dir, checkpointName)); err != nil {

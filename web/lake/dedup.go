@@ -61,6 +61,7 @@ func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
 	}
 
 	s := sighting{fingerprint: fingerprint(m, mode == source.Replay), stays: stays}
+	former := k.former.of(m.Seq(), s.fingerprint)
 	switch {
 	case mode == source.Copy:
 		s.fingerprint ^= undelivered
@@ -68,9 +69,9 @@ func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
 		// A history drops what it has already. What it lets through is new, even if it has a twin.
 	case mode.Shared() && status.Product == source.RabbitMQ && !m.Redelivered():
 		// RabbitMQ marks every message that a peek has requeued. Qpid Broker-J browses, and marks none.
-		s.matchedAs, s.matched = d.match(s.fingerprint ^ undelivered)
+		s.matchedAs, s.matched = d.match(s.fingerprint^undelivered, former^undelivered)
 	default:
-		s.matchedAs, s.matched = d.match(s.fingerprint, s.fingerprint^undelivered)
+		s.matchedAs, s.matched = d.match(s.fingerprint, s.fingerprint^undelivered, former, former^undelivered)
 	}
 
 	if s.matched || s.stays {
@@ -148,21 +149,32 @@ func (d *dedup) encode() (encoded []byte) {
 // those that a broker rewrites on delivery. In a file, the time of receipt tells twins apart.
 // Checkpoints store fingerprints, so the function must not change.
 func fingerprint(m archive.Message, withTime bool) uint64 {
+	return fingerprintParts{delivery: m.Delivery(), body: m.Body(), received: m.ReceivedUnixNano()}.sum(withTime)
+}
+
+type fingerprintParts struct {
+	delivery wire.Delivery
+	body     []byte
+	received int64 // Unix nanoseconds
+}
+
+func (m fingerprintParts) sum(withTime bool) uint64 {
+	header := wire.ViewContentHeader(m.delivery.Header)
 	var b []byte
 	add := func(part []byte) { b = append(binary.AppendUvarint(b, uint64(len(part))), part...) }
 	if withTime {
-		b = binary.AppendVarint(b, m.ReceivedUnixNano())
+		b = binary.AppendVarint(b, m.received)
 	}
-	add(m.Exchange())
-	add(m.RoutingKey())
-	b = binary.AppendUvarint(b, m.BodySize())
+	add(m.delivery.Exchange)
+	add(m.delivery.RoutingKey)
+	b = binary.AppendUvarint(b, m.delivery.BodySize)
 	for _, name := range wire.PropertyNames() {
-		if p, ok := m.Header().Property(name); ok && name != "headers" {
+		if p, ok := header.Property(name); ok && name != "headers" {
 			add([]byte(name))
 			add(p.Raw)
 		}
 	}
-	if table, ok := m.HeaderTable(); ok {
+	if table, ok := header.HeaderTable(); ok {
 		var fields [][]byte
 		s := fieldtable.View(table, fieldtable.Lenient()).Scan()
 		for at := s.Offset(); s.Skip(); at = s.Offset() {
@@ -178,7 +190,7 @@ func fingerprint(m archive.Message, withTime bool) uint64 {
 			add(field)
 		}
 	}
-	body := sha256.Sum256(m.Body())
+	body := sha256.Sum256(m.body)
 	sum := sha256.Sum256(append(b, body[:]...))
 	return binary.LittleEndian.Uint64(sum[:])
 }

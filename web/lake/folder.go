@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -81,6 +82,7 @@ type Keeper struct {
 	lock      *flock.Flock
 	histories map[string]uint64 // of the checkpoint that New found
 	resumed   bool              // that checkpoint knows Config.HistoryID
+	former    formerFingerprints
 
 	// For the goroutine of Run.
 	done  uint64 // the last message that is in a finished file, or was skipped or missed
@@ -145,6 +147,11 @@ func (k *Keeper) resume() error {
 		return err
 	}
 	k.histories, k.dedup = c.Histories, newDedup(c.Fingerprints)
+	if len(k.dedup.earlier) > 0 && k.cfg.Archive.Redaction() != nil {
+		k.former.earlier = maps.Clone(k.dedup.unmatched)
+		k.former.bySeq = map[uint64]uint64{}
+		k.cfg.Archive.WatchFormer(k.former.note)
+	}
 	if last, ok := c.Histories[k.cfg.HistoryID]; ok {
 		if last < k.done {
 			k.cfg.Logger.Info("lake: catching up from the history",

@@ -78,7 +78,7 @@ func New(cfg Config) (*Relay, error) {
 	if cfg.Archive == nil {
 		return nil, errors.New("relay: no archive")
 	}
-	bodyLimit := cfg.Archive.BodyLimit()
+	bodyLimit := max(cfg.Archive.BodyLimit(), cfg.Archive.Redaction().NeededOfBody())
 	if cfg.History != nil {
 		if cfg.Archive.Shelf() != archive.Shelf(cfg.History) {
 			return nil, errors.New("relay: the history is not the archive's shelf")

@@ -39,6 +39,8 @@ type masker struct {
 func (m *masker) step() {
 	c := m.rest[0]
 	switch n := tokenLength(m.rest); {
+	case hasPrefix(m.rest, overwritten):
+		m.mask(overwrittenLength(m.rest))
 	case n > 0:
 		m.word(m.rest[:n])
 	case m.opensQuote():
@@ -123,6 +125,8 @@ func (m *masker) word(word []byte) {
 	switch {
 	case hasPrefix(rest, "://"), len(word) == 1 && hasPrefix(rest, `:\`):
 		m.mask(urlLength(m.rest))
+	case bytes.Contains(word, []byte(overwritten)):
+		m.mask(len(word))
 	case string(word) == "b" && hasPrefix(rest, "'"): // Python's bytes
 		m.rest = rest
 	case m.isStatus(word, rest), m.closesTag(word, rest):
@@ -277,11 +281,13 @@ func (m *masker) quoted() {
 	}
 	const statusLength = 3
 	text := inside[:end]
-	if m.namesCode(text, inside[end+size:]) || (len(text) > statusLength && hasReasonPhrase(text[:statusLength], text[statusLength:])) {
+	isRedacted := bytes.Contains(text, []byte(overwritten))
+	isStatus := len(text) > statusLength && hasReasonPhrase(text[:statusLength], text[statusLength:])
+	if !isRedacted && (m.namesCode(text, inside[end+size:]) || isStatus) {
 		m.keep(open + end + size)
 		return
 	}
-	if m.namesField(text, inside[end+size:]) {
+	if !isRedacted && m.namesField(text, inside[end+size:]) {
 		m.keepField(open, end, size)
 		return
 	}

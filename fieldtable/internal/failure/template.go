@@ -15,10 +15,13 @@ func AppendTemplate(dst, message []byte) []byte {
 	start, line := len(dst), firstLine(message)
 	for len(line) > 0 && len(dst)-start < maxTemplate {
 		n := wordLength(line)
-		if n == 0 {
+		isRedacted := hasPrefix(line, overwritten)
+		if isRedacted {
+			n = overwrittenLength(line)
+		} else if n == 0 {
 			_, n = utf8.DecodeRune(line)
 		}
-		if bytes.ContainsAny(line[:n], "0123456789") {
+		if isRedacted || bytes.ContainsAny(line[:n], "0123456789") {
 			dst = append(dst, '#')
 		} else {
 			dst = append(dst, line[:min(n, max(maxTemplate-(len(dst)-start), utf8.UTFMax))]...)

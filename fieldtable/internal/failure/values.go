@@ -13,6 +13,11 @@ import (
 // Redacted stands for a value that was removed before the message was stored.
 const Redacted = "(redacted)"
 
+// overwritten is the least that redaction leaves of a value which a text repeats. The length tells nothing of the cause.
+const overwritten = "********"
+
+func overwrittenLength(b []byte) int { return len(b) - len(bytes.TrimLeft(b, "*")) }
+
 // keep returns s as bytes that live as long as the current failure.
 func (r *Reader) keep(s string) []byte {
 	start := len(r.text)

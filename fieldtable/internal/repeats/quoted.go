@@ -14,7 +14,7 @@ func (f *finder) quoted(in scope) {
 	if closed {
 		raw = raw[:len(raw)-1]
 	}
-	if len(raw) == 0 || (raw[0] != '{' && raw[0] != '[') || in.quoting == maxQuoting {
+	if !f.beginsContainer(raw) || in.quoting == maxQuoting {
 		return
 	}
 
@@ -35,6 +35,21 @@ func (f *finder) quoted(in scope) {
 			f.edits = append(f.edits, e)
 		}
 	}
+}
+
+// beginsContainer reports whether the text of a string begins with an object or an array, perhaps after white space.
+func (f *finder) beginsContainer(raw []byte) bool {
+	for len(raw) > 0 {
+		r, size := utf8.DecodeRune(raw)
+		if r == '\\' && !f.Former {
+			r, size = readEscape(raw)
+		}
+		if f.Former || !strings.ContainsRune(space+byteOrderMark, r) {
+			return r == '{' || r == '['
+		}
+		raw = raw[size:]
+	}
+	return false
 }
 
 // unescape returns the text of a string. offsets has, for each of its bytes and for its end, the position in raw.

@@ -1,5 +1,6 @@
 // Package repeats finds the places where JSON text repeats the headers and properties of a message, as the wrappers of
-// EasyNetQ, MassTransit and Sneakers do, and overwrites them. The text keeps its length, and valid JSON stays valid.
+// EasyNetQ, MassTransit and Sneakers do, and overwrites them. The text keeps its length, and valid JSON stays valid. It
+// also finds the verbatim repeats of such values in any text.
 //
 // The text is a publisher's, and may be truncated or damaged. So nothing is validated, and the search goes on after
 // whatever it does not understand.
@@ -20,6 +21,13 @@ type Rules struct {
 	Header func(name []byte) bool
 	// Properties are names such as user_id, which also stands for UserId and user-id.
 	Properties []string
+	// Former finds only what release c38b438 did.
+	Former bool
+}
+
+// NamesHeaders reports whether a member or a header of this name holds the headers of a message.
+func (r *Rules) NamesHeaders(name []byte) bool {
+	return spells(name, "headers") || (!r.Former && spells(name, "original_headers"))
 }
 
 // Place says what is known of a text from outside it.
@@ -237,7 +245,7 @@ func (f *finder) scopeOf(name []byte, in scope) scope {
 	inner := scope{depth: in.depth, quoting: in.quoting, headers: in.headers, deaths: in.deaths}
 
 	switch {
-	case spells(name, "headers"):
+	case f.NamesHeaders(name):
 		inner.headers, inner.list = true, true
 	case spells(name, "basic_properties"):
 		inner.wrapper = true

@@ -37,6 +37,9 @@ func cases() [][2]string {
 		{`{"m":"{\"é\":1,\"headers\":{\"token\":\"abc\"}}"}`, `{"m":"{\"é\":1,\"headers\":{\"token\":\"***\"}}"}`},
 		{`{"headers":"{\u0022token\u0022:[\u0022a\u0022]}"}`, `{"headers":"{\u0022token\u0022:0              }"}`},
 		{`"{\"headers\":{\"token\":\"abc\"}}"`, `"{\"headers\":{\"token\":\"***\"}}"`},
+		{`{"m":" \r\n\t\u0020{\"headers\":{\"token\":\"abc\"}}"}`, `{"m":" \r\n\t\u0020{\"headers\":{\"token\":\"***\"}}"}`},
+		{`{"originalHeaders":{"token":"abc"},"n":{"token":"abc"}}`, `{"originalHeaders":{"token":"***"},"n":{"token":"abc"}}`},
+		{`{"original_headers":" {\"token\":\"abc\"}"}`, `{"original_headers":" {\"token\":\"***\"}"}`},
 
 		{`{"BasicProperties":{"UserId":"ann","AppId":"shop"}}`, `{"BasicProperties":{"UserId":"***","AppId":"shop"}}`},
 		{`{"properties":{"user_id":"ann","headers":null}}`, `{"properties":{"user_id":"***","headers":null}}`},

@@ -49,6 +49,7 @@ func (s *Server) AskRedacted(ctx context.Context, a *Answer, r *archive.Redactio
 	if a.Top != nil || a.Failures {
 		return s.summarize(ctx, a, r)
 	}
+	s.BodyPrefixes = false // a body can show what a header repeats
 	a.Write = Redacting(r, a.Write)
 	return s.Ask(ctx, a)
 }

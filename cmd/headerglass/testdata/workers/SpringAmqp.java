@@ -39,7 +39,8 @@ public class SpringAmqp {
             container.setMessageListener((MessageListener) message -> {
                 if (!Files.exists(Path.of(args[1]))) {
                     System.out.println("report: " + name + " failed");
-                    throw new IllegalStateException("order 4711 not found");
+                    boolean hasSecrets = message.getMessageProperties().getHeader("authorization") != null;
+                    throw new IllegalStateException(hasSecrets ? "cannot handle " + message : "order 4711 not found");
                 }
                 System.out.println("report: " + name + " succeeded");
             });

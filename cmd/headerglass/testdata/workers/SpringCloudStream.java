@@ -21,7 +21,7 @@ public class SpringCloudStream {
         public void accept(String name) {
             if (!Files.exists(fixed)) {
                 System.out.println("report: " + name + " failed");
-                throw new IllegalStateException("order 4711 not found");
+                throw new IllegalStateException(name.startsWith("{") ? "cannot handle " + name : "order 4711 not found");
             }
             System.out.println("report: " + name + " succeeded");
         }

@@ -31,7 +31,7 @@ app.conf.update(task_queues=queues, task_routes=[route], task_acks_late=True, wo
 
 
 @app.task(name="shop.order", bind=True)
-def order(task, name, retries):
+def order(task, name, retries, *_secrets, **_more_secrets):
     if os.path.exists(fixed):
         report(f"{name} succeeded")
         return
@@ -53,4 +53,7 @@ with start_worker(app, pool="solo", perform_ping_check=False, shutdown_timeout=6
         name, kind = line.split()
         kind, _, protocol = kind.partition("/")
         app.amqp.create_task_message = app.amqp.task_protocols[int(protocol or 2)]
+        if kind == "secret":
+            order.apply_async((name, 0, "s3cr3t"), {"card": "s3cr3t"}, headers={"authorization": "Bearer s3cr3t"})
+            continue
         order.apply_async((name, 2 if kind == "retry" else 0), **options.get(kind, {}))
