@@ -89,8 +89,12 @@ func (s *sentRecord) sign(p *preparer, m archive.Message, out *outgoing) signatu
 	shown := whole
 	shown.body = shortHash(stored.Body())
 	shown.redrives = redriveCount(headersOf(stored))
-	if s.shadow.Redact != nil && p.arrivalOf(s.asStored(m)).id != whole.id { // all redacted ids are alike
-		shown.id = 0
+	if s.shadow.Redact != nil {
+		redacted := p.arrivalOf(s.asStored(m))
+		s.noteRedactedCause(redacted.trail)
+		if redacted.id != whole.id { // all redacted ids are alike
+			shown.id = 0
+		}
 	}
 
 	if shown.id == 0 && shown.redrives != whole.redrives { // the rest of its body would match a stranger's
@@ -98,6 +102,13 @@ func (s *sentRecord) sign(p *preparer, m archive.Message, out *outgoing) signatu
 		shown.body = 0
 	}
 	return shown
+}
+
+// noteRedactedCause is needed because an exception that quotes a redacted value has another cause on the page.
+func (s *sentRecord) noteRedactedCause(t *trail) {
+	if t.failure != nil && len(s.causes) < maxKeys {
+		s.causes = appendNew(s.causes, t.failure.Cause)
+	}
 }
 
 // begin is called before anything is sent from the queues. s is nil unless it is a redrive.

@@ -78,7 +78,7 @@ func TestNodeDrainStoresEveryDeliveryAfterAKillThatLostNoAck(t *testing.T) {
 	killed := startChild(t, childURL+"="+c.url(), childQueue+"=q", childHistory+"="+dir)
 	killed.stored(t, drainedJobs)
 	until(t, "the history says that all jobs are removed", func() bool {
-		state, _ := os.ReadFile(filepath.Join(dir, "state-unremoved")) // it is being replaced
+		state, _ := os.ReadFile(filepath.Join(dir, "state-unremoved")) // #nosec G304 -- the test's own, and it may be missing
 		return slices.Equal(state, []byte{drainedJobs})
 	})
 	killed.kill(t)
