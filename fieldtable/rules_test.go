@@ -124,14 +124,14 @@ func checkRoom(t *testing.T, p pkg) {
 	rooms := map[string][]string{
 		"fieldtable/source": {},
 		"web/access":        {"fieldtable/spelled"},
-		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/actionplan", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
+		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/actionplan", "web/internal/durable", "web/internal/readcost", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},
 		"web/sources":       {"fieldtable", "web/budget", "web/sources/internal/contrast", "web/sources/internal/explain", "web/internal/exportcomment", "web/internal/routing", "web/internal/stamps"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake", "web/internal/durable", "web/internal/exportcomment", "web/internal/preview"},
 		"web/capture":       {"fieldtable", "web/lake", "web/internal/durable", "web/internal/exportcomment", "web/internal/headeredit", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/durable", "web/internal/redacted", "web/internal/stamps"},
 		"web/history":       {"fieldtable", "web/internal/durable"},
-		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
+		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/durable", "web/internal/readcost", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/live":          {"fieldtable", "web/budget"},
 		"web/demoserver":    {"fieldtable"},
 		"web/relay":         {"fieldtable", "web/capture", "web/history"},
@@ -151,7 +151,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare", "views/failures"),
 
 		"web/broker/internal/dial":        {"fieldtable"},
-		"web/broker/internal/reading":     {"fieldtable/source"},
+		"web/broker/internal/reading":     {"fieldtable/source", "web/internal/readcost"},
 		"web/broker/internal/preflight":   {"fieldtable", "web/internal/routing"},
 		"web/broker/internal/deadletters": {"fieldtable", "web/internal/routing"},
 
@@ -163,6 +163,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/internal/stamps":           {"fieldtable/source"},
 		"web/internal/preview":          {"fieldtable", "fieldtable/printable", "views/kit", "views/listwidth", "web/internal/stamps"},
 		"web/internal/unacked":          {},
+		"web/internal/readcost":         {"fieldtable/source"},
 		"web/internal/redacted":         {"fieldtable"},
 		"web/internal/gate":             {"views/address", "views/shell", "web/access", "web/internal/params"},
 

@@ -3,11 +3,10 @@ package action
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 )
 
 // mostLookedAt bounds the messages that a redrive reads at its end, so that it does not keep the queue for long.
@@ -78,7 +77,7 @@ func (q *queueRun) readArrivals(ctx context.Context, h *holding, r reader) (all 
 func (q *queueRun) lookAtArrivals(h *holding, now Depth) bool {
 	count := q.returnsIn(h)
 	count.older += h.requeuedEarly()
-	if now.Ready <= count.older || now.Ready > mostLookedAt || !h.mayReadOn() {
+	if now.Ready <= count.older || now.Ready > mostLookedAt || !h.costOfReadingOn().Free() {
 		return false
 	}
 
@@ -86,16 +85,11 @@ func (q *queueRun) lookAtArrivals(h *holding, now Depth) bool {
 	return true
 }
 
-// mayReadOn is false where reading further would need consent, cost a delivery or change the queue's order.
-func (h *holding) mayReadOn() bool {
-	costly := []source.Risk{source.RiskSharedQueue, source.RiskDelayedRetry, source.RiskRedeliveryCount, source.RiskUnknownLimit}
-	if slices.ContainsFunc(h.read.Preflight.Findings, func(f source.Finding) bool { return slices.Contains(costly, f.Risk) }) {
-		return false
-	}
-
-	// A quorum queue would put what was requeued early after the messages that are still held.
-	keepsOrder := h.requeuedEarly() == 0 || h.read.QueueType == "classic"
-	return keepsOrder && h.read.Consumers == 0 && !h.contended
+func (h *holding) costOfReadingOn() readcost.Cost {
+	read := readcost.After(&h.read)
+	read.InUse = read.InUse || h.contended
+	read.PartlyRequeued = h.requeuedEarly() > 0
+	return readcost.Of(read)
 }
 
 // describe says what is known of the messages that a queue has beyond those expected.

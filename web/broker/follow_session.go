@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/broker/internal/refusals"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 )
 
 // followSession counts a followed queue, and reads it when the machine says so.
@@ -225,24 +226,24 @@ func (l *followSession) check() {
 	f.mu.Unlock()
 
 	q := l.facts.Queue
-	facts := reading.Facts{
+	cost := l.costOfRepeat()
+	f.step(reading.Facts{
 		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(), SingleActive: q.SingleActive,
+		NoRepeat: cost.Reason, Spends: cost.Spends,
 		Counted: l.facts.PeekCounts() || q.MayCount, MayDelay: q.FreeRequeue && q.DelayedRetry == unknown,
 		Delays:      q.FreeRequeue && q.DelaysRequeue && f.adaptive() && !slices.Contains(l.c.cfg.Accept, source.RiskDelayedRetry),
 		Uncountable: l.attempt.waiting == unknownDepth && (l.managed.Queue == nil || l.managed.Queue.Ready == nil),
-	}
-	switch {
-	case l.facts.PeekCounts(), l.c.recount.raised.Load(), !q.FreeRequeue && l.c.status.deliveriesCounted():
-		facts.NoRepeat = "each requeue counts as a delivery"
-		facts.Spends = true
-	case q.MayCount:
-		facts.NoRepeat = "each requeue may count as a delivery"
-	case q.FreeRequeue && q.DelaysRequeue:
-		facts.NoRepeat = reading.DelaySign
-	case q.Type == "quorum" && l.c.expiry.mixedPriorities():
-		facts.NoRepeat = "requeued messages would stay ahead of later ones with a higher priority"
-	}
-	f.step(facts)
+	})
+}
+
+// costOfRepeat leaves out what the machine finds out by its counts: a use, and a delay that is unknown.
+func (l *followSession) costOfRepeat() readcost.Cost {
+	q := l.facts.Queue
+	seenToCount := l.c.recount.raised.Load() || (!q.FreeRequeue && l.c.status.deliveriesCounted())
+	return readcost.Of(readcost.Read{
+		Counts: l.facts.PeekCounts() || seenToCount, MayCount: q.MayCount, Delays: q.FreeRequeue && q.DelaysRequeue,
+		KeepsPlaces: q.Type != "quorum", Prioritized: l.c.expiry.mixedPriorities(),
+	})
 }
 
 // retryAPI ends a refusal or a warning that is due to a management API that has failed, or to a delivery limit that

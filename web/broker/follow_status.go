@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 )
 
 // status joins the status of the queue's reader, that of its temporary queue, and the machine's view.
@@ -167,7 +168,7 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 			"because the queue serves one consumer at a time (x-single-active-consumer).")
 	case f.refusal != nil:
 	case v.AwaitsDelay:
-		s.AddNote(source.NoteUnread, remedied("The waiting messages are not read, because "+reading.DelaySign,
+		s.AddNote(source.NoteUnread, remedied("The waiting messages are not read, because "+readcost.DelayReason,
 			remedies.forRisk(source.RiskDelayedRetry))+".")
 	case v.NoRepeat != "" && uncopied && wanted:
 		s.AddNote(source.NoteUnread, remedied("The queue is read again only on request, because "+v.NoRepeat, remedies.Hold)+".")

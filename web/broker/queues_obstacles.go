@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 )
 
 // A search may read many queues at one click, so it takes only those about which the preflight check has no question.
@@ -70,44 +71,12 @@ func CheckUnasked(ctx context.Context, cfg Config, q source.Queue) source.Obstac
 	return source.Obstacle{}
 }
 
-const (
-	uncheckedReason = "could not be checked"
-	inUseReason     = "in use"
-	delayReason     = "a delay queue"
-)
+const uncheckedReason = "could not be checked"
 
-// obstacleOf asks about what a click on the queue's name asks about: a refusal, and outside dead-letter queues also a
-// warning. Like Read all, it never reads beside a consumer.
 func obstacleOf(q source.Queue, checked source.Preflight) source.Obstacle {
-	switch {
-	case q.Consumers > 0:
-		return source.Obstacle{Reason: inUseReason}
-	case q.Polled:
-		return source.Obstacle{Reason: "polled"}
-	case q.Delays:
-		return source.Obstacle{Reason: delayReason}
-	}
-
-	for _, f := range checked.Findings {
-		if f.Verdict == source.Refuse || (f.Disturbs() && !q.HoldsDeadLetters) {
-			return source.Obstacle{Reason: reasonOf(f.Risk), Detail: f.Text}
-		}
-	}
-	return source.Obstacle{}
-}
-
-func reasonOf(risk source.Risk) string {
-	reasons := map[source.Risk]string{
-		source.RiskSharedQueue:     inUseReason,
-		source.RiskDelayQueue:      delayReason,
-		source.RiskRedeliveryCount: "a read counts as a delivery",
-		source.RiskUnknownLimit:    "its delivery limit is unknown",
-		source.RiskLowLimit:        "near its delivery limit",
-		source.RiskDelayedRetry:    "it delays retries",
-		source.RiskSingleActive:    "single active consumer",
-	}
-	if reason, worded := reasons[risk]; worded {
-		return reason
-	}
-	return string(risk)
+	cost := readcost.Of(readcost.Read{
+		Ordered: true, Findings: checked.Findings,
+		DeadLetters: q.HoldsDeadLetters, DelayQueue: q.Delays, InUse: q.Consumers > 0, Polled: q.Polled,
+	})
+	return source.Obstacle{Reason: cost.Reason, Detail: cost.Detail}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -19,20 +20,21 @@ const (
 )
 
 // MayReread reports whether a result may have a source that is read only on request read again without a click. That is
-// so if messages have arrived, and a read needs no consent, costs no delivery and keeps the order.
+// so if messages have arrived, and a read is free.
 func MayReread(ctx context.Context, v sources.View, now time.Time) bool {
 	s := v.Status()
 	snapshot := s.Following == nil && s.Released && !s.Resumable && s.Pass.End == source.PassWhole
 	arrivals := s.Change.Added > 0 || s.Change.Replaced
 	rested := now.Sub(s.ReadAt) >= max(leastRest, restPerMessage*time.Duration(s.Ready)) // #nosec G115 -- a count
-	consented := slices.ContainsFunc(s.Preflight.Findings, func(f source.Finding) bool { return f.Accepted || f.Risk == source.RiskSharedQueue })
-	if !snapshot || !arrivals || !rested || consented || s.RefreshCounts || s.DelayedRetry || s.Consumers > 0 {
+	if !snapshot || !arrivals || !rested {
 		return false
 	}
-	return s.QueueType == "classic" || !hasPriorities(ctx, v)
+
+	read := readcost.After(&s)
+	read.Prioritized = !read.KeepsPlaces && hasPriorities(ctx, v) // the scan is spared where it cannot matter
+	return readcost.Of(read).Free()
 }
 
-// hasPriorities matters in a quorum queue, whose requeued messages stay ahead of later ones with a higher priority.
 func hasPriorities(ctx context.Context, v sources.View) bool {
 	filter, err := query.Compile("$priority > 0")
 	if err != nil {

@@ -2,7 +2,8 @@ package reading
 
 import "time"
 
-// Every page and command reads waiting messages unasked only if that harms nobody. This file has that one decision.
+// Every page and command reads waiting messages unasked only if that harms nobody. Package readcost says what a read
+// would cost. This file decides whether the signs show an application that would pay it.
 //
 // A page follows the signs of use for as long as it is open. A command has only the moment at which it starts, and
 // often runs from cron on a dead-letter queue, where acks and gets are those of an earlier redrive. So for a command,

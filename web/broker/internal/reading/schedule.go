@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 )
 
 const (
@@ -20,9 +21,6 @@ const (
 	rereadEvery      = 12 * time.Second
 	rereadPerMessage = 10 * time.Millisecond
 )
-
-// DelaySign is the clause on a queue with delayed retry.
-const DelaySign = "each requeue starts the retry delay"
 
 func (m *Machine) decide(now time.Time) Command {
 	switch {
@@ -127,7 +125,7 @@ func (m *Machine) noRepeat() string {
 	case m.facts.TTL < readableTTL:
 		return "messages expire within a second"
 	case m.facts.Delays:
-		return DelaySign
+		return readcost.DelayReason
 	case m.requeuedAt.IsZero():
 		return ""
 	case m.facts.TTL < repeatableTTL:
