@@ -42,8 +42,10 @@ func symfonyJob(m *amqp.Publishing) {
 func watermillJob(m *amqp.Publishing) { m.Headers = amqp.Table{"_watermill_message_uuid": m.MessageId} }
 
 // markedIn empties a queue of n messages.
-func (a *actingOn) markedIn(queue string, n int) (marked int) {
-	for _, d := range a.take(queue, n, false) {
+func (a *actingOn) markedIn(queue string, n int) int { return countMarked(a.take(queue, n, false)) }
+
+func countMarked(deliveries []amqp.Delivery) (marked int) {
+	for _, d := range deliveries {
 		if d.Redelivered {
 			marked++
 		}

@@ -48,7 +48,7 @@ func parkAsSpring(m *amqp.Publishing) {
 func TestNodeCompatARedriveSaysWhatCameBack(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
-		for name, selection := range map[string]string{"by filter": "-q|i < 20", "up to a limit": "--all|--limit|20"} {
+		for name, selection := range map[string]string{"by filter": "-q|i < 20", "up to a limit": "-q|i < 20|--limit|21"} {
 			t.Run(kind+" "+name, func(t *testing.T) {
 				t.Parallel()
 				a := startActing(t, sharedNode.Node(t))
@@ -75,6 +75,36 @@ func TestNodeCompatARedriveSaysWhatCameBack(t *testing.T) {
 				a.expectOnly(map[string]int{"orders": 17})
 			})
 		}
+	}
+}
+
+func TestNodeCompatALimitedRedriveLeavesTheRestUnmarked(t *testing.T) {
+	t.Parallel()
+	const all, limit = 300, 5
+	for _, kind := range []string{"classic", "quorum"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			// They are published, because RabbitMQ 4.3 marks what it dead-letters after a rejection.
+			a.service("orders", "dlq", amqp.Table{"x-queue-type": kind}, 0, all)
+
+			for run := range 2 {
+				code, said := a.afterThePlanOf("redrive", fmt.Sprint("--queue|dlq|--all|--limit|", limit), func() {
+					before := a.waitingIn(t, "dlq")
+					a.put("", "dlq", all+run, all+run+1, parkAsSpring)
+					a.untilWaiting(t, "dlq", before+1)
+				})
+				const want = "1 more than expected. The arrivals may be redriven messages that came back.\n"
+				if code != exitOK || !strings.Contains(said, want) {
+					t.Errorf("run %d: exit code %d, want 0 and %q:\n%s", run, code, want, said)
+				}
+			}
+
+			a.expect("orders", bodyRange(0, 2*limit))
+			if marked := countMarked(a.expect("dlq", bodyRange(2*limit, all+2))); marked > 0 {
+				t.Errorf("%d of the other messages are marked, want none", marked)
+			}
+		})
 	}
 }
 

@@ -76,8 +76,9 @@ func (q *queueRun) readArrivals(ctx context.Context, h *holding, r reader) (all 
 // count. It reports whether it has tried to.
 func (q *queueRun) lookAtArrivals(h *holding, now Depth) bool {
 	count := q.returnsIn(h)
+	cost := h.costOfReadingOn(count)
 	count.older += h.requeuedEarly()
-	if now.Ready <= count.older || now.Ready > mostLookedAt || !h.costOfReadingOn().Free() {
+	if now.Ready <= count.older || now.Ready > mostLookedAt || !cost.Free() {
 		return false
 	}
 
@@ -85,10 +86,11 @@ func (q *queueRun) lookAtArrivals(h *holding, now Depth) bool {
 	return true
 }
 
-func (h *holding) costOfReadingOn() readcost.Cost {
+func (h *holding) costOfReadingOn(count *returnCount) readcost.Cost {
 	read := readcost.After(&h.read)
 	read.InUse = read.InUse || h.contended
 	read.PartlyRequeued = h.requeuedEarly() > 0
+	read.UnreadAhead = h.read.Unread > 0 && count.older > 0 // a trial may have read on since the plan
 	return readcost.Of(read)
 }
 

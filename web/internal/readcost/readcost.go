@@ -30,6 +30,8 @@ type Read struct {
 	Prioritized bool
 	// PartlyRequeued is set if the reader has requeued some messages, and still holds others.
 	PartlyRequeued bool
+	// UnreadAhead is set if the wanted messages are behind others that were never read.
+	UnreadAhead bool
 }
 
 // After describes a further read of a queue that has this status.
@@ -88,6 +90,8 @@ func Of(r Read) Cost {
 		return Cost{Reason: "requeued messages would stay ahead of later ones with a higher priority"}
 	case r.PartlyRequeued && !r.KeepsPlaces:
 		return Cost{Reason: "requeued messages would go after those that are still held"}
+	case r.UnreadAhead:
+		return Cost{Reason: "it would mark the messages ahead of the wanted ones"}
 	}
 	return Cost{}
 }

@@ -30,6 +30,7 @@ func TestOf(t *testing.T) {
 		"an unknown delay":            {Read{MayDelay: true, DeadLetters: true}, "may start"},
 		"priorities":                  {Read{Prioritized: true}, "higher priority"},
 		"an early requeue":            {Read{PartlyRequeued: true}, "still held"},
+		"unread messages ahead":       {Read{UnreadAhead: true, KeepsPlaces: true, DeadLetters: true}, "would mark"},
 		"both in a classic queue":     {Read{Prioritized: true, PartlyRequeued: true, KeepsPlaces: true}, ""},
 	} {
 		if got := Of(c.Read); got.Free() != (c.want == "") || !strings.Contains(got.Reason, c.want) {
