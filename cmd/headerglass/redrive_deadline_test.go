@@ -120,7 +120,7 @@ func deadlinePassesAfterThePlan(a *actingOn) {
 }
 
 func deadlinePassesBeforeTheTrial(a *actingOn) {
-	a.redriveAcrossDeadline("|--trial|1|--trial-wait|1s|--management|off", func() {
+	a.redriveAcrossDeadline("|--trial|1|--trial-wait|1s", func() {
 		a.consumeOrders(func(string) bool { return false })
 	})
 	a.expectOnly(nil)

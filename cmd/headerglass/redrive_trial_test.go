@@ -24,8 +24,12 @@ const tryFive = "--all|--trial|5|--trial-wait|2s"
 func TestNodeCompatTrials(t *testing.T) {
 	t.Parallel()
 	runAtOnce(t, map[string]func(*actingOn){
+		"passes":                 trialPasses,
+		"after a deadline":       deadlinePassesBeforeTheTrial,
 		"from a parking queue":   trialFromParking,
 		"in a prefetch buffer":   trialInAPrefetchBuffer,
+		"unseen without the API": trialWithoutTheAPI,
+		"back without the API":   trialComesBackWithoutTheAPI,
 		"after a lost policy":    trialAfterALostPolicy,
 		"never empty":            trialOnABusyQueue,
 		"the API fails once":     trialAfterAFailedRequest,
@@ -88,6 +92,30 @@ func trialInAPrefetchBuffer(a *actingOn) {
 
 	a.act(exitIncomplete, "redrive", "--queue|dlq|"+tryFive, "cannot tell", "was not seen to acknowledge")
 	a.expectOnly(map[string]int{"dlq": 15})
+}
+
+func trialWithoutTheAPI(a *actingOn) {
+	const flags = "--queue|dlq|--management|off|" + tryFive
+	a.deadLetters(20, nil)
+	stop := a.work("orders", 250, func(*amqp.Channel, amqp.Delivery) {})
+
+	a.act(exitIncomplete, "redrive", flags, "stops before the rest", "cannot tell", "were taken, and none came back", "the other 15")
+	a.expectOnly(map[string]int{"dlq": 15})
+	out := a.act(exitIncomplete, "redrive", flags, "cannot tell", "the other 10")
+	a.expectOnly(map[string]int{"dlq": 10})
+
+	a.runOffered(strings.ReplaceAll(out, passwordPlaceholder, rabbittest.Password), nil, "10 messages redriven.")
+	stop()
+	a.expectOnly(map[string]int{"orders": 20})
+	a.expect("orders", "2 6 10 14 18 1 5 9 13 17 0 3 4 7 8 11 12 15 16 19")
+}
+
+func trialComesBackWithoutTheAPI(a *actingOn) {
+	a.deadLetters(20, nil)
+	a.work("orders", 1, rejecting)
+
+	a.act(exitFailed, "redrive", "--queue|dlq|--management|off|"+tryFive, "5 messages of the trial came back")
+	a.expectOnly(map[string]int{"dlq": 20})
 }
 
 func trialAfterALostPolicy(a *actingOn) {
@@ -360,7 +388,7 @@ func trialDelayedWithoutTheAPI(a *actingOn) {
 	for _, kind := range []string{"quorum", "classic"} {
 		a.queue(kind, amqp.Table{"x-queue-type": kind, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dlq"})
 		a.work(kind, 10, acknowledging)
-		out := a.act(exitOK, "redrive", flags+"|--limit|6|--to|"+kind, "6 messages redriven.")
+		out := a.act(exitIncomplete, "redrive", flags+"|--limit|6|--to|"+kind, "cannot tell", "5 messages redriven.")
 		if got, want := strings.Contains(out, "as a policy can set"), kind == "quorum"; got != want {
 			a.t.Errorf("%s queue: naming a possible delay is %t, want %t:\n%s", kind, got, want, out)
 		}

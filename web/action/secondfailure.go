@@ -61,6 +61,9 @@ func (f *forecast) of(ctx context.Context, out *outgoing) *secondFailure {
 	}
 
 	second.blind = cmp.Or(second.blind, f.slowRetries(ctx, out))
+	if _, listed := f.q.model(ctx).Queue(out.queue); listed == unknown { // the plan must not promise the rest
+		second.blind = cmp.Or(second.blind, acksUnseen)
+	}
 	return &second
 }
 

@@ -10,6 +10,9 @@ import (
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
+// acksUnseen is why no trial passes without statistics: a queue has none ready while they lie in a prefetch buffer.
+const acksUnseen = "only the management API shows whether a consumer has acknowledged a message, or just holds it"
+
 // trialVerdict is the result of a trial, with what was seen.
 type trialVerdict struct {
 	result actionplan.TrialResult
@@ -58,16 +61,14 @@ func (t *trial) hasAPI() bool {
 func (t *trial) whyBlind() string {
 	why := t.blind
 	for _, target := range t.targets {
-		if target.hasAPI && !target.proof.Collected() {
+		if !target.hasAPI {
+			why = cmp.Or(why, acksUnseen)
+		} else if !target.proof.Collected() {
 			why = cmp.Or(why, fmt.Sprintf("the management API gave no statistics of queue %q", target.name.queue))
-		}
-		if target.hidesRetries == yes {
-			why = cmp.Or(why, fmt.Sprintf("queue %q hides requeued messages until their retry, and only the management API counts those",
-				target.name.queue))
 		}
 	}
 	for _, queue := range t.retries {
-		if queue.uncounted && t.hasAPI() {
+		if queue.uncounted {
 			why = cmp.Or(why, fmt.Sprintf("retry queue %s could not be counted", queue.label))
 		}
 	}
@@ -80,6 +81,9 @@ func (t *trial) evidence() []string {
 	for _, target := range t.targets {
 		if target.proof.Collected() {
 			lines = append(lines, target.describe())
+		}
+		if target.hidesRetries == yes {
+			lines = append(lines, fmt.Sprintf("Queue %q hides requeued messages until their retry, so those also look taken.", target.name.queue))
 		}
 		if target.hidesRetries == unknown {
 			lines = append(lines, fmt.Sprintf("If queue %q has a delayed retry, as a policy can set, requeued messages also look taken.",
