@@ -76,7 +76,7 @@ func newFollowing(cfg Config) (*Consumer, error) {
 	}
 	c.follower = &follower{c: c, style: style, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1), machine: reading.New(reading.Options{
 		Style: style, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue), Prints: cfg.Writer != nil,
-		NamedForDeadLetters: routing.RoleByName(cfg.Queue) == routing.DeadLetterQueue,
+		NamedForDeadLetters: routing.RoleByName(cfg.Queue) == routing.DeadLetterQueue, NamedForFailures: routing.NamedForFailures(cfg.Queue),
 
 		SampleBudget: min(c.cfg.Window, DefaultWindow), Cycle: c.cfg.Hold + c.cfg.Pause, SamplePause: c.cfg.Pause,
 	})}

@@ -65,7 +65,7 @@ func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(qu
 	// A worker always has some unacked, and a lagging count does for that. It does not after our own read.
 	worked := before.Consumers > 0 && at.Sub(before.ReadAt) > time.Minute
 	busy := worked && before.Unverified == ""
-	switch suspected := (s.Unacked > 0 && !busy) || before.HeldElsewhere > 0 || before.CountedAt.IsZero(); {
+	switch suspected := (s.Unacked > 0 && !busy) || before.HeldElsewhere > 0 || before.Waiting || before.CountedAt.IsZero(); {
 	case listed.Type == "quorum" && before.Consumers+len(s.WorkerNodes) == 0: // it counts every holder as a consumer
 		s.Unacked = 0
 	case listed.Type == "classic" && suspected:

@@ -32,6 +32,9 @@ type Read struct {
 	PartlyRequeued bool
 	// UnreadAhead is set if the wanted messages are behind others that were never read.
 	UnreadAhead bool
+
+	// JustFilled is set while messages have just arrived in an empty queue, or somebody holds one of them.
+	JustFilled bool
 }
 
 // After describes a further read of a queue that has this status.
@@ -54,7 +57,18 @@ type Cost struct {
 	Reason, Detail string
 	// Spends is set if a read that is not Ordered is known to use up a delivery of each message.
 	Spends bool
+	// Precaution shows whether a harm that is only possible is real, without asking anybody.
+	Precaution Precaution
 }
+
+// Precaution is what a reader does before it reads on. Dead letters get none, since no worker waits for them.
+type Precaution uint8
+
+// The precautions. The zero value is none.
+const (
+	// Wait leaves the messages to a worker that polls.
+	Wait Precaution = iota + 1
+)
 
 // Free reports whether the read may go ahead unasked.
 func (c Cost) Free() bool { return c == Cost{} }
@@ -76,6 +90,8 @@ func Of(r Read) Cost {
 		return Cost{Reason: "polled"}
 	case r.DelayQueue:
 		return Cost{Reason: delayQueueReason}
+	case r.JustFilled && !r.DeadLetters:
+		return Cost{Reason: "a worker that polls may just have started", Precaution: Wait}
 	case r.Ordered:
 		return r.unaccepted()
 	case r.Counts:

@@ -31,6 +31,8 @@ func TestOf(t *testing.T) {
 		"priorities":                  {Read{Prioritized: true}, "higher priority"},
 		"an early requeue":            {Read{PartlyRequeued: true}, "still held"},
 		"unread messages ahead":       {Read{UnreadAhead: true, KeepsPlaces: true, DeadLetters: true}, "would mark"},
+		"first jobs":                  {Read{JustFilled: true}, "polls"},
+		"first dead letters":          {Read{JustFilled: true, DeadLetters: true}, ""},
 		"both in a classic queue":     {Read{Prioritized: true, PartlyRequeued: true, KeepsPlaces: true}, ""},
 	} {
 		if got := Of(c.Read); got.Free() != (c.want == "") || !strings.Contains(got.Reason, c.want) {

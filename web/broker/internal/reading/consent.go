@@ -43,9 +43,9 @@ func (f FirstMessage) harmedByMark(deadLetterQueue bool) string {
 }
 
 // The answer to a FirstMessage is Interrupt if nothing more may be read.
-func (f FirstMessage) apply(m *Machine, _ time.Time) Command {
+func (f FirstMessage) apply(m *Machine, now time.Time) Command {
 	m.use.job = f.harmedByMark(m.deadLetterQueue)
-	if m.use.job == "" {
+	if m.use.job == "" && !m.stopsForFirstJobs(now, f) {
 		return Command{}
 	}
 	return Command{Verb: Interrupt}

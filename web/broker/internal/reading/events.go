@@ -13,6 +13,7 @@
 //   - scheduled.go: whether short visits are those of a worker
 //   - falls.go: whether an application is behind a fall of the depth
 //   - waiting.go: whether unread messages stay in the queue
+//   - filling.go: whether a worker has started with the first arrivals
 //   - tracing.go: whether deliveries are traced
 //   - audit.go: whether the broker's statistics account for every message
 //   - shortfall.go: how long messages that the audit has missed stay missing
@@ -55,8 +56,8 @@ type Options struct {
 	// Prints is set for a command such as query, which prints each message once. It has no page from which to drop
 	// what has left, and ends too soon to wait for a worker.
 	Prints bool
-	// NamedForDeadLetters is set for a name such as orders.dlq, but not for one such as payment.failed.
-	NamedForDeadLetters bool
+	// NamedForDeadLetters is set for a name such as orders.dlq, and NamedForFailures also for one such as payment.failed.
+	NamedForDeadLetters, NamedForFailures bool
 	// Samples take at most SampleBudget deliveries in each Cycle, and are SamplePause apart.
 	SampleBudget       int
 	Cycle, SamplePause time.Duration

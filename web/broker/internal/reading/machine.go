@@ -31,6 +31,7 @@ type Machine struct {
 
 	depth    depth
 	waiting  waiting
+	filling  filling
 	falls    falls
 	replaced bool // messages have come and gone that no count has shown
 	use      use
@@ -127,6 +128,7 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 		m.visitTook(s.Asked, previous)
 	}
 	m.untouched.observe(s)
+	m.filling.statistics(s)
 
 	// Acks from before the opening may still be on their way into the statistics, but those cause no dip.
 	sinceOpening := now.Sub(m.use.openedAt) >= statisticsLag || !m.depth.dippedAt.IsZero()
@@ -304,6 +306,7 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	if fell := m.depth.count(now, c.Ready, m.arrivals.Copied); fell && !c.AtLimit {
 		m.fell(now)
 	}
+	m.filling.count(now, m.depth.total(), c.Consumers)
 	if resumed && !opening {
 		m.resume(now)
 	}
@@ -382,6 +385,7 @@ func (e Ended) apply(m *Machine, now time.Time) Command {
 	}
 
 	m.count.Ready = m.depth.total()
+	m.filling.read(now, m.count.Ready)
 	m.audit.unackedUnseen = e.HeldElsewhere
 	m.heldAtCount = e.HeldElsewhere
 	m.depth.removed = 0

@@ -146,7 +146,8 @@ func (m *Machine) mustWait(now time.Time) bool {
 		waited = min(waited, now.Sub(m.depth.dippedAt))
 	}
 	alone := m.count.Consumers == 0 && !m.options.SharedAccepted
-	return doubt && !m.options.Prints && alone && m.depth.unread() > 0 && waited < waitTime
+	waits := (doubt && waited < waitTime) || m.awaitsFirstJobs(now)
+	return waits && !m.options.Prints && alone && m.depth.unread() > 0
 }
 
 func (m *Machine) passPlan() Plan {

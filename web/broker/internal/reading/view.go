@@ -67,9 +67,8 @@ func (m *Machine) View(now time.Time) View {
 
 	catchingUp := !m.audit.start.caughtUp && m.audit.latest.Collected
 	v.WantsExchanges = !m.audit.started() || catchingUp || now.Sub(m.opened) < statisticsLag
-	v.WantsStatistics = m.use.unidentified(now, m.audit.latest)
 	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced || m.use.visit.long || m.options.Prints ||
-		m.mayHaveUnseenPoller()
+		m.mayHaveUnseenPoller() || m.filling.everEmpty
 
 	v.OnlyDoubted = v.Unread > 0 && v.Unread <= m.depth.doubted
 	v.Added = max(v.Unread-m.last.Unread, 0)
@@ -77,6 +76,7 @@ func (m *Machine) View(now time.Time) View {
 	v.JustArrived = v.Unread > 0 && !m.waiting.overdue() && (v.Shared || m.backlogRead)
 	wanted := m.passWanted(now)
 	v.Waiting = wanted && m.want != wantRequested && m.doing == Wait && m.mustWait(now)
+	v.WantsStatistics = m.use.unidentified(now, m.audit.latest) || (v.Waiting && m.awaitsFirstJobs(now) && m.filling.wantsStatistics(now))
 	// Only the next count shows what has arrived during a long pass.
 	uncounted := m.last.Took > CountEvery && m.countedAt.Before(m.lastAt)
 	v.Reading = m.doing == Read || uncounted || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)

@@ -191,6 +191,9 @@ func TestSimulation_Counters(t *testing.T) {
 		}},
 		{name: "a distant broker", setup: distant, history: func(s *simulation) {
 			s.openSettled()
+			s.publish("", 1)
+			s.wait(8 * time.Second) // the first arrival waits for a poller
+			s.expectAllStored()
 			for range 5 {
 				s.publish("", 1)
 				s.wait(4 * time.Second)
