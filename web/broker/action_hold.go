@@ -83,17 +83,23 @@ func (r *Router) PrepareToHold(ctx context.Context, queue string) {
 // Hold implements action.Broker.
 func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use func(context.Context, action.Held) error) error {
 	r.dialingHolding.Wait()
+	var earlier *Consumer
 	for {
 		h := &holder{use: use, into: newHeldWriter(w)}
 		c, err := r.consumerFor(h, queue)
 		if err != nil {
 			return err
 		}
+		if earlier != nil {
+			c.delay = earlier.delay
+			c.cfg.refusals = earlier.cfg.refusals
+		}
+		earlier = c
 
 		err = channels.RetryAtLimit(ctx, func() error { return h.runOnAnyNode(ctx, c) })
 		err = cmp.Or(err, h.err)
 		c.status.stopped(nil)
-		if !LacksConsent(err) || !c.prompt(ctx) {
+		if again := restarts(err) || (LacksConsent(err) && c.prompt(ctx)); !again {
 			return err
 		}
 	}
@@ -145,7 +151,7 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 
 	h.into.to.Reading(s.c.Status())
 	h.err = h.read(ctx)
-	if LacksConsent(h.err) { // the action has seen nothing, and the set does not know the first message
+	if LacksConsent(h.err) || restarts(h.err) { // the action has seen nothing, and the set does not know the first message
 		s.leave(true)
 		return nil
 	}

@@ -130,23 +130,30 @@ func (s *session) checkConsent(ctx context.Context, early *management.Stats) *Er
 		return c.check(&s.facts)
 	}
 
-	if c.checksUse() && role != reading.DeadLetters {
-		s.checkFirstOnce(ctx, use)
+	if role != reading.DeadLetters {
+		s.checkFirstOnce(ctx, use, role)
 	}
 	return nil
 }
 
-// checkFirstOnce keeps a first message that shows use from the reader's output, so that a read after consent is whole.
-func (s *session) checkFirstOnce(ctx context.Context, use reading.Use) {
-	facts := s.facts
-	s.checkFirst(true, func(first reading.FirstMessage) *Error {
-		facts.InUse = use.After(first)
-		if facts.InUse == "" || s.c.wiredRole(ctx) == reading.DeadLetters {
-			return nil
+// checkFirstOnce keeps a first message that ends the read from the reader's output, so that the next read is whole.
+func (s *session) checkFirstOnce(ctx context.Context, use reading.Use, role reading.Role) {
+	check := &firstCheck{withholds: true, checksDelay: s.checksDelay()}
+	wiredRole := sync.OnceValue(func() reading.Role { return s.c.wiredRole(ctx) })
+	check.role = func() reading.Role { return max(role, wiredRole()) }
+
+	if s.c.checksUse() {
+		facts := s.facts
+		check.judgeUse = func(first reading.FirstMessage) *Error {
+			facts.InUse = use.After(first)
+			if facts.InUse == "" || check.role() == reading.DeadLetters {
+				return nil
+			}
+			facts.FirstMarked = true
+			return s.c.check(&facts)
 		}
-		facts.FirstMarked = true
-		return s.c.check(&facts)
-	})
+	}
+	s.checkFirst(check)
 }
 
 func roleOf(role routing.Role) reading.Role {

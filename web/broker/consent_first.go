@@ -7,39 +7,55 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // firstCheck judges the first delivery of a read. Every read begins with a step of one message, so no other is marked
 // before the verdict. Its methods run on the connection's reader goroutine.
 type firstCheck struct {
-	// judge returns the reason not to read on, or nil.
-	judge func(archive.Message) *Error
+	// judgeUse returns the reason not to read on, or nil. It is nil if the user has consented to a read beside a worker.
+	judgeUse    func(reading.FirstMessage) *Error
+	checksDelay bool
+	role        func() reading.Role
 	// withholds keeps a message that ends the read from being stored.
 	withholds bool
 
-	stored *archive.Archive
-	writer *archive.Writer
+	s       *session
+	counted bool // see reading.FirstMessage
+	marked  bool
+	stored  *archive.Archive
+	writer  *archive.Writer
 }
 
 // checkFirst must be called before the session subscribes.
-func (s *session) checkFirst(withholds bool, judge func(reading.FirstMessage) *Error) {
-	queue := s.queue
-	counted := s.facts.Queue.Counts()
-	s.sink.checksFirst.Store(&firstCheck{withholds: withholds, judge: func(m archive.Message) *Error {
-		first := describeFirst(m, queue)
-		first.Counted = counted
-		return judge(first)
-	}})
+func (s *session) checkFirst(check *firstCheck) {
+	if check.judgeUse == nil && !check.checksDelay {
+		return
+	}
+	check.s = s
+	check.counted = s.facts.Queue.Counts()
+	s.sink.checksFirst.Store(check)
 }
 
-// checkFirstForMachine ends a pass or a hold whose first message shows that the queue is in use.
-func (s *session) checkFirstForMachine() {
-	s.checkFirst(false, func(first reading.FirstMessage) *Error {
-		if s.c.follower.judgeFirst(first) {
-			return nil
+// checkFirstForMachine ends a pass or a hold whose first message shows that it must not go on.
+func (s *session) checkFirstForMachine(checksUse bool) {
+	f := s.c.follower
+	check := &firstCheck{checksDelay: s.checksDelay(), role: func() reading.Role {
+		if f.role() {
+			return reading.DeadLetters
 		}
-		return &Error{Kind: kindRestart}
-	})
+		return roleOf(routing.RoleByName(f.c.cfg.Queue))
+	}}
+
+	if checksUse {
+		check.judgeUse = func(first reading.FirstMessage) *Error {
+			if f.judgeFirst(first) {
+				return nil
+			}
+			return &Error{Kind: kindRestart}
+		}
+	}
+	s.checkFirst(check)
 }
 
 // judgeFirst reports whether the read may go on.
@@ -60,6 +76,7 @@ func (f *follower) judgeFirst(first reading.FirstMessage) bool {
 func (c *firstCheck) begin(d *wire.Delivery, now time.Time) {
 	const bodyLimit = 1 << 20 // Symfony's stamps come first, and have a stack trace
 
+	c.marked = d.Redelivered
 	c.stored = archive.New(archive.Config{BodyLimit: bodyLimit, SegmentBytes: 64 << 10})
 	c.writer = c.stored.Writer()
 	c.writer.Begin(d, now)
@@ -68,10 +85,21 @@ func (c *firstCheck) begin(d *wire.Delivery, now time.Time) {
 func (c *firstCheck) end() *Error {
 	seq := c.writer.Commit()
 	m, err := c.stored.Snapshot().Get(seq)
-	if err != nil {
-		return nil // it is too large for any framework's job
+	var first reading.FirstMessage
+	if err == nil { // otherwise it is too large for any framework's job
+		first = describeFirst(m, c.s.queue)
 	}
-	return c.judge(m)
+	first.Counted = c.counted
+	first.Marked = c.marked
+
+	// The delay comes first, or a refusal for a use would hide a message at each run.
+	if c.checksDelay && c.s.stopsForDelay(first, c.role()) {
+		return &Error{Kind: kindRestart}
+	}
+	if c.judgeUse == nil {
+		return nil
+	}
+	return c.judgeUse(first)
 }
 
 func describeFirst(m archive.Message, queue string) reading.FirstMessage {

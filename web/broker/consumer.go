@@ -48,6 +48,7 @@ type Consumer struct {
 	flow     *flow
 	scan     *scanner
 	recount  *recount
+	delay    *delayCheck
 	stuck    stuck      // belongs to Run
 	seek     streamSeek // belongs to Run, and to the recorder of its connection
 	status   *tracker
@@ -115,6 +116,7 @@ func newConsumer(cfg Config) (*Consumer, error) {
 	c.initial.Name = "headerglass counts"
 	c.delivered = newDelivered(cfg)
 	c.expiry = newExpiry()
+	c.delay = &delayCheck{}
 	c.flow, c.scan = &flow{most: cfg.Prefetch}, newScanner(cfg.Scan)
 	if cfg.Mode == source.Peek {
 		c.flow.most = cfg.Window
@@ -265,7 +267,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		if e.Kind == kindRestart && c.cfg.Mode == source.Copy {
 			continue
 		}
-		if e.unconsented && c.prompt(ctx) {
+		if e.Kind == kindRestart || (e.unconsented && c.prompt(ctx)) {
 			c.status.continuing()
 			continue
 		}

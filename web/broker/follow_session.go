@@ -323,8 +323,8 @@ func (l *followSession) read(ctx context.Context, command reading.Command) *Erro
 	}
 
 	l.preparePass(p, plan, untraced)
-	if command.ChecksFirst {
-		p.checkFirstForMachine()
+	if !plan.Sample {
+		p.checkFirstForMachine(command.ChecksFirst)
 	}
 	began := l.c.now()
 	result, e := p.pass(ctx, plan, func(counts queueCounts) { l.report(ctx, counts) })
@@ -332,6 +332,7 @@ func (l *followSession) read(ctx context.Context, command reading.Command) *Erro
 	l.c.current.Store(l.sink)
 	l.nodes = p.nodes
 
+	result.Postponed = p.readsAgain
 	result.ByGet = p.steps.byGet
 	result.Took = l.c.now().Sub(began)
 	if result.End == source.PassConsumer { // two explorers would meet again and again

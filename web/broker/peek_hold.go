@@ -19,9 +19,7 @@ func (s *session) beginHold(ctx context.Context) (ended func()) {
 	seen.begin()
 	s.c.status.depthBeforePeek(s.attempt.waiting)
 	s.guardCounts()
-	if s.holdChecksFirst {
-		s.checkFirstForMachine()
-	}
+	s.checkFirstForMachine(s.holdChecksFirst)
 	if s.hidesWaitingConsumers() {
 		s.c.patience.Store(int64(2 * observeEvery))
 	}
@@ -35,7 +33,7 @@ func (s *session) beginHold(ctx context.Context) (ended func()) {
 			f.step(reading.Request(source.Release))
 		}
 
-		result := reading.Ended{Unread: asCount(status.Unread), End: source.PassStopped}
+		result := reading.Ended{Unread: asCount(status.Unread), End: source.PassStopped, Postponed: s.readsAgain}
 		if s.sink.begun.Load() {
 			result.Read = max(asCount(status.Depth-status.Unread), 1)
 		}

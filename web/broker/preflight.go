@@ -206,6 +206,7 @@ func (s *session) gatherQueue() *Error {
 		q.AutoDelete = no
 	}
 	q.Complete(s.broker())
+	s.recallDelay()
 	c.status.facts(*q)
 	return c.wrongType(q.Type)
 }

@@ -75,6 +75,9 @@ type session struct {
 	storedAtCount uint64
 	// refused is set when a message near its delivery limit has ended reading.
 	refused atomic.Bool
+	// countsRequeue is set while a reading.DelayCheck has the first message, and readsAgain once that has not stayed away.
+	countsRequeue atomic.Bool
+	readsAgain    bool
 	// leavesAlone says that no message waits, and that an arrival must not be taken either.
 	leavesAlone bool
 	// holdChecksFirst is reading.Command.ChecksFirst of the hold that follows.
@@ -485,6 +488,9 @@ func (s *session) countRequeued(lastTag, messages uint64) {
 // From 4.3 on it is the other way round: a nack is free, and closing counts. A stream has nothing
 // to requeue, and RabbitMQ 3 closes the connection if asked to.
 func (s *session) requeue() error {
+	if s.countsRequeue.Swap(false) {
+		return s.requeueAndCount()
+	}
 	if q := s.facts.Queue; q.Type == "quorum" && !q.FreeRequeue || s.c.cfg.Mode == source.Stream || s.nackIsQuadratic() {
 		return s.ch.Close()
 	}

@@ -35,6 +35,9 @@ type Read struct {
 
 	// JustFilled is set while messages have just arrived in an empty queue, or somebody holds one of them.
 	JustFilled bool
+	// FirstUnmarked is set once the first message has come, if that was never requeued. Then no other was either, so
+	// it alone can be requeued without changing a quorum queue's order.
+	FirstUnmarked bool
 }
 
 // After describes a further read of a queue that has this status.
@@ -68,6 +71,8 @@ type Precaution uint8
 const (
 	// Wait leaves the messages to a worker that polls.
 	Wait Precaution = iota + 1
+	// RequeueFirst requeues the first message alone, to see whether it stays away.
+	RequeueFirst
 )
 
 // Free reports whether the read may go ahead unasked.
@@ -79,6 +84,7 @@ const DelayReason = "each requeue starts the retry delay"
 const (
 	inUseReason      = "in use"
 	delayQueueReason = "a delay queue"
+	mayDelayReason   = "each requeue may start a retry delay"
 )
 
 // Of returns what a read would cost.
@@ -92,6 +98,8 @@ func Of(r Read) Cost {
 		return Cost{Reason: delayQueueReason}
 	case r.JustFilled && !r.DeadLetters:
 		return Cost{Reason: "a worker that polls may just have started", Precaution: Wait}
+	case r.MayDelay && r.FirstUnmarked && !r.DeadLetters:
+		return Cost{Reason: mayDelayReason, Precaution: RequeueFirst}
 	case r.Ordered:
 		return r.unaccepted()
 	case r.Counts:
@@ -101,7 +109,7 @@ func Of(r Read) Cost {
 	case r.Delays:
 		return Cost{Reason: DelayReason}
 	case r.MayDelay:
-		return Cost{Reason: "each requeue may start a retry delay"}
+		return Cost{Reason: mayDelayReason}
 	case r.Prioritized && !r.KeepsPlaces:
 		return Cost{Reason: "requeued messages would stay ahead of later ones with a higher priority"}
 	case r.PartlyRequeued && !r.KeepsPlaces:

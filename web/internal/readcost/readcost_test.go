@@ -41,6 +41,23 @@ func TestOf(t *testing.T) {
 	}
 }
 
+func TestPrecautions(t *testing.T) {
+	for _, c := range []struct {
+		Read
+		want Precaution
+	}{
+		{Read{JustFilled: true}, Wait},
+		{Read{Ordered: true, MayDelay: true, FirstUnmarked: true}, RequeueFirst},
+		{Read{Ordered: true, MayDelay: true}, 0},
+		{Read{Ordered: true, FirstUnmarked: true}, 0},
+		{Read{Ordered: true, MayDelay: true, FirstUnmarked: true, DeadLetters: true}, 0},
+	} {
+		if got := Of(c.Read).Precaution; got != c.want {
+			t.Errorf("%+v: got precaution %d, want %d", c.Read, got, c.want)
+		}
+	}
+}
+
 func TestAfter(t *testing.T) {
 	for finding, want := range map[source.Finding]Read{
 		{Risk: source.RiskSharedQueue, Known: true}:     {InUse: true},

@@ -25,6 +25,8 @@ type Queue struct {
 	// basic.nack are. Both apply only with FreeRequeue.
 	DelayedRetry  routing.Answer
 	DelaysRequeue bool
+	// DelayInferred is set if all that is known of those is that a requeued message has stayed away.
+	DelayInferred bool
 	Federated     routing.Answer // it fetches messages from an upstream queue while it has a consumer
 }
 

@@ -31,6 +31,8 @@ type FirstMessage struct {
 	Failed, AtRest bool
 	// Counted is set if its queue adds a delivery count to what is requeued.
 	Counted bool
+	// Marked is set if it came as redelivered.
+	Marked bool
 }
 
 // harmedByMark returns the sign of use as a clause, or "".

@@ -9,6 +9,7 @@
 //   - depth.go: which of the ready messages are stored
 //   - use.go: whether an application uses the queue
 //   - consent.go: whether a page or a command must ask before it reads
+//   - delay.go: whether a queue hides what is requeued
 //   - newcomers.go: whether a worker has come while a plan waits
 //   - scheduled.go: whether short visits are those of a worker
 //   - falls.go: whether an application is behind a fall of the depth
@@ -174,7 +175,7 @@ type Ended struct {
 	ByGet bool
 	// TakenMeanwhile is as in source.Status.
 	TakenMeanwhile bool
-	// Postponed is set if nothing was read, because the Facts had changed.
+	// Postponed is set if nothing was read, because the Facts had changed, or only the message of a DelayCheck.
 	Postponed bool
 }
 

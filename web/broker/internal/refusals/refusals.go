@@ -1,7 +1,8 @@
-// Package refusals remembers the queues that have a message near its delivery limit.
+// Package refusals remembers the queues that have a message near its delivery limit, or that hide what is requeued.
 //
 // Only a delivery shows a message's count, and refusing to read on requeues that message. A scheduled command, or a
-// button that is pressed again, would therefore use up the remaining deliveries with its refusals alone.
+// button that is pressed again, would therefore use up the remaining deliveries with its refusals alone. Under a
+// delayed retry, it would hide one message after another.
 package refusals
 
 import (
@@ -28,6 +29,8 @@ type Record struct {
 	Limit int64 `json:"limit"`
 	Count int64 `json:"count"` // of the message's requeues; 0 if there is no refusal
 	Depth int   `json:"depth"` // the most messages since
+	// Until is the time before which the refusal stands even if the queue shrinks.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // Key names a queue's file. Without a Dir, its refusal ends with the process.
@@ -91,7 +94,7 @@ func (s *Store) Recall(key Key, q Queue, watch *Watch) Standing {
 
 	record := s.load(key)
 	refusedAt, own := s.refusedAt[key]
-	shrunk := q.Depth >= 0 && q.Depth < record.Depth && q.At.Sub(refusedAt) >= q.settleTime()
+	shrunk := q.Depth >= 0 && q.Depth < record.Depth && q.At.Sub(refusedAt) >= q.settleTime() && !q.At.Before(record.Until)
 	if watch != nil {
 		shrunk = watch.lasts(shrunk, q)
 	}
@@ -108,6 +111,16 @@ func (s *Store) Recall(key Key, q Queue, watch *Watch) Standing {
 		_ = s.save(key, record) // the file's lower depth errs toward refusing
 	}
 	return Standing{Count: record.Count, Own: own}
+}
+
+// Forget ends a refusal whose cause is known to have gone.
+func (s *Store) Forget(key Key) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.load(key).Count > 0 {
+		delete(s.refusedAt, key)
+		_ = s.save(key, Record{}) // otherwise the next run finds it outdated too
+	}
 }
 
 func (w *Watch) lasts(shrunk bool, q Queue) bool {
