@@ -49,7 +49,11 @@ func (a *actingOn) openChildPage(bindings int) *child {
 func TestNodeCompatKillingAPageNacksNothing(t *testing.T) {
 	testtier.Exhaustive(t)
 	t.Parallel()
-	const kills, publishers, batch = 30, 3, 10
+	const (
+		kills      = 30
+		publishers = 3
+		batch      = 10
+	)
 	a := startActing(t, sharedNode.Node(t))
 	noError(t, a.ch.QueueBind("q", "k", "amq.direct", false, nil))
 	jobs, err := a.ch.Consume("q", "", true, false, false, false, nil)
@@ -179,7 +183,7 @@ func TestNodeCompatDefinitionsBesideAPageBootANode(t *testing.T) {
 	for _, file := range []string{a.file(t, "api.json", byAPI), byCtl} {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
-			exported, err := os.ReadFile(file)
+			exported, err := os.ReadFile(filepath.Clean(file))
 			noError(t, err)
 			if !strings.Contains(string(exported), copyPrefix) {
 				t.Fatal("the export has nothing of the copy")

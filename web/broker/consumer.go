@@ -264,9 +264,6 @@ func (c *Consumer) Run(ctx context.Context) error {
 		if e == nil {
 			e = &Error{Kind: KindLost, Msg: "the connection ended"}
 		}
-		if e.Kind == kindRestart && c.cfg.Mode == source.Copy {
-			continue
-		}
 		if e.Kind == kindRestart || (e.unconsented && c.prompt(ctx)) {
 			c.status.continuing()
 			continue

@@ -33,8 +33,12 @@ func (n guardedNames) guard() string  { return string(n) + management.GuardSuffi
 // declareExchanges changes nothing where they exist. An exchange that was never bound is not deleted automatically, so
 // each bind follows its declare without a round trip in between.
 func (n guardedNames) declareExchanges(ch *amqp.Channel) error {
-	const durable, autoDelete, noWait = true, true, true
-	const internal = false // exported definitions would have the bindings of an internal exchange, but not the exchange
+	const (
+		durable    = true
+		autoDelete = true
+		internal   = false // exported definitions would have the bindings of an internal exchange, but not the exchange
+		noWait     = true
+	)
 	if err := ch.ExchangeDeclare(n.outlet(), amqp.ExchangeFanout, durable, autoDelete, internal, noWait, nil); err != nil {
 		return err
 	}
