@@ -184,11 +184,15 @@ func TestNodeACopyGetsItsGuardWhenTheAPIAnswers(t *testing.T) {
 	}))
 	t.Cleanup(api.Close)
 
-	r := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, ManagementURL: api.URL})
-	c.untilCopyParts(t, exclusiveCopy)
+	ofQueue := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, ManagementURL: api.URL})
+	ofExchange := run(t, accepting(c.copyOf("events", api.URL, "k"), widening()...))
+	ofExchange.untilBindings(t, 1)
+	c.untilCopyParts(t, exclusiveCopy+" "+exclusiveCopy)
+
 	up.Store(true)
-	r.untilBindings(t, 1)
-	c.untilCopyParts(t, guardedCopy)
+	c.untilCopyParts(t, "NAME NAME NAME.guard NAME.guard NAME.in NAME.in NAME.out NAME.out")
+	ofQueue.untilBindings(t, 1)
+	ofExchange.untilStatus(t, "the gap is recorded", func(s source.Status) bool { return len(s.Gaps) == 1 })
 }
 
 func TestNodeGuardsLeaveMostOfMaxQueuesToCopies(t *testing.T) {

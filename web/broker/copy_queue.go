@@ -59,17 +59,18 @@ func (s *session) learnCluster(ctx context.Context) {
 }
 
 // relearnCluster is for a copy that has begun before the management API answered, or before other nodes joined. It
-// reports whether to begin again with a safer kind of queue, which only a copy without bindings does.
+// reports whether to begin again with a safer kind of queue. A guard alone is not worth a gap.
 func (k *copier) relearnCluster(ctx context.Context) (again bool) {
 	f := &k.s.cluster
-	if f.kind == management.UnknownCluster || (f.kind == management.OneNode && k.managed.Nodes > 1) {
-		f.kind = k.s.c.host.cluster.Learn(ctx, k.s.c.host.api.Client(), k.s.broker(), k.managed.Nodes)
-		f.outlivesNode.Store(f.kind == management.KeepsDeadQueues || (k.durable && k.managed.Nodes > 1))
+	wasUnknown := f.kind == management.UnknownCluster
+	if nodes := k.managed.Nodes; (wasUnknown && nodes > 0) || (f.kind == management.OneNode && nodes > 1) {
+		f.kind = k.s.c.host.cluster.Learn(ctx, k.s.c.host.api.Client(), k.s.broker(), nodes)
+		f.outlivesNode.Store(f.kind == management.KeepsDeadQueues || (k.durable && nodes > 1))
 	}
 
 	// A slow API may fail at every start and answer every check, so it does not begin again twice in a row.
-	beganBlind := k.s.managed.Err != nil
-	k.history.beganAgain = beganBlind && !k.earlier.beganAgain && len(k.bound) == 0 && f.allowsDurable()
+	mayGainGuard := k.s.managed.Err != nil && len(k.bound) == 0
+	k.history.beganAgain = (wasUnknown || mayGainGuard) && !k.earlier.beganAgain && f.allowsDurable()
 	return k.history.beganAgain
 }
 
@@ -150,8 +151,10 @@ func (k *copier) declareDurable() (declared bool, e *Error) {
 func (k *copier) declareNamed(name string, autoDelete bool) (amqp.Table, *Error) {
 	args := boundedQueue(k.s.broker(), k.cfg)
 	args["x-queue-type"] = "classic"
-	args["x-queue-leader-locator"] = "client-local" // on another node, it would stay bound when that node stops in order
 	args["x-expires"] = durableExpiry.Milliseconds()
+	if k.s.cluster.kind == management.KeepsDeadQueues { // older releases refuse the argument
+		args["x-queue-leader-locator"] = "client-local" // on another node, it would stay bound when that node stops in order
+	}
 	declare := func(ch *amqp.Channel) error {
 		_, err := ch.QueueDeclare(name, true, autoDelete, false, false, args)
 		return err

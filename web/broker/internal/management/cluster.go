@@ -35,9 +35,14 @@ type ClusterCache struct {
 func (c *ClusterCache) Learn(ctx context.Context, api *Client, b source.Broker, nodes int) Cluster {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch {
-	case b.Product != source.RabbitMQ:
+	if b.Product != source.RabbitMQ {
 		return OtherCluster
+	}
+	if nodes == 0 && c.kind == UnknownCluster && api != nil { // the first answer is worth the client's whole timeout
+		_, _, nodes = api.vhost(ctx)
+	}
+
+	switch {
 	case nodes == 0:
 	case nodes == 1:
 		c.kind = OneNode
@@ -61,7 +66,7 @@ func (c *ClusterCache) askStore(ctx context.Context, api *Client) {
 	}
 
 	asking := ctx
-	if c.kind != UnknownCluster { // the first answer is worth the client's whole timeout
+	if c.kind != UnknownCluster {
 		var cancel context.CancelFunc
 		asking, cancel = context.WithTimeout(ctx, ProbeTimeout)
 		defer cancel()
