@@ -519,7 +519,8 @@ func TestExportZip(t *testing.T) {
 		return b.Bytes()
 	}
 	for _, seq := range []string{"2", "3"} {
-		if got, want := read("00000"+seq+"/message.json"), f.get("/api/messages/"+seq).body; !bytes.Equal(got, want) {
+		got, _, checked := bytes.Cut(read("00000"+seq+"/message.json"), []byte(`,"content_header_checksum":`))
+		if want := f.get("/api/messages/" + seq).body; !checked || string(got)+"}\n" != string(want) {
 			t.Errorf("message.json is %s, the API has %s", got, want)
 		}
 		for _, part := range []string{"headers.bin", "content-header.bin"} {

@@ -85,7 +85,11 @@ func deadlineInTheBody(a *actingOn) {
 	a.take("orders", len(bodies), true)
 	a.untilWaiting(a.t, "dlq", len(bodies))
 
-	const expired = "instant($body.expires) < NOW()"
+	const expired = "$body.task IS NOT NULL AND $body.id IS NOT NULL AND ($body.args IS NOT NULL OR $body.kwargs IS NOT NULL) " +
+		"AND instant($body.expires) < NOW()"
+	if out, _ := a.ask(exitOK, "query", "--queue", "dlq", "--count", "-q", expired); strings.TrimSpace(out) != "2" {
+		a.t.Errorf("the plan's filter selects %s, want only the 2 expired tasks", out)
+	}
 	a.act(exitFailed, "redrive", "--all|--queue|dlq", "5 messages redriven.", "would crash", expired+"', move sets it aside, and delete removes it")
 	a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|orders|--unset|expires", "the deadline in its body has passed")
 	a.act(exitOK, "move", "--queue|dlq|--to|aside|-q|"+expired)
@@ -142,7 +146,7 @@ func TestNodeDeadlinesThatAreNoTime(t *testing.T) {
 
 func TestNodeTheRefusalsDeleteRemovesOnlyOverdueTasks(t *testing.T) {
 	t.Parallel()
-	const overdue = "instant(expires) < NOW()"
+	const overdue = "task IS NOT NULL AND instant(expires) < NOW()"
 	a := startActing(t, sharedNode.Node(t))
 	a.rejectedTasks(pastDeadline, distantDeadline, nil, time.Unix(1600000000, 0), "2020-01-02T03:04:05", "2020-01-02")
 
@@ -165,21 +169,21 @@ func TestNodeCompatDeletingAnOverdueTaskFreesAQuorumQueue(t *testing.T) {
 	}
 	a.filled("dlq", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(limit)}, 1, task(pastDeadline))
 	for range limit / 2 {
-		a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "delete -q 'instant(expires) < NOW()'")
+		a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "delete -q 'task IS NOT NULL AND instant(expires) < NOW()'")
 	}
 
 	a.put("", "dlq", 1, 2, task(distantDeadline))
 	a.untilWaiting(t, "dlq", 2)
 	if a.freeRequeue { // the task has lost no delivery, so it holds up no other
 		a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "1 message redriven.")
-		a.act(exitOK, "delete", "--queue|dlq|-q|instant(expires) < NOW()", "1 message deleted.")
+		a.act(exitOK, "delete", "--queue|dlq|-q|task IS NOT NULL AND instant(expires) < NOW()", "1 message deleted.")
 		a.expectOnly(map[string]int{"q": 1})
 		return
 	}
 
 	a.act(exitFailed, "redrive", "--all|--queue|dlq|--to|q", "--accept low-limit")
 	a.untilWaiting(t, "dlq", 2)
-	a.act(exitOK, "delete", "--queue|dlq|-q|instant(expires) < NOW()|--accept|low-limit", "1 message deleted.")
+	a.act(exitOK, "delete", "--queue|dlq|-q|task IS NOT NULL AND instant(expires) < NOW()|--accept|low-limit", "1 message deleted.")
 	a.act(exitOK, "redrive", "--all|--queue|dlq|--to|q", "1 message redriven.")
 	a.expectOnly(map[string]int{"q": 1})
 }

@@ -55,7 +55,7 @@ func TestWorkersCeleryDeadlineInTheBody(t *testing.T) {
 	w.expect(t, "shop succeeded", each)
 	a.expectOnly(map[string]int{"shop.dlq": each})
 
-	a.act(exitOK, "delete", "--queue|shop.dlq|-q|instant($body.expires) < NOW()")
+	a.act(exitOK, "delete", "--queue|shop.dlq|-q|$body.task IS NOT NULL AND instant($body.expires) < NOW()")
 	w.stop(t)
 	a.expectOnly(nil)
 }

@@ -53,7 +53,7 @@ func whyMissed(d *framework.Deadline) string {
 
 	// Before RabbitMQ 4.3, a task that stays in a quorum queue loses a delivery to each scheduled redrive, until the
 	// whole queue is refused for its sake.
-	return fmt.Sprintf("its deadline has passed, so %s would discard it without running it; %s, and delete -q 'instant(%s) < NOW()' removes it",
+	return fmt.Sprintf("its deadline has passed, so %s would discard it without running it; %s, and delete -q 'task IS NOT NULL AND instant(%s) < NOW()' removes it",
 		d.Framework, send, d.Header)
 }
 
@@ -63,7 +63,7 @@ func whyMissedInBody(d *framework.Deadline) string {
 			"move sets it aside, and delete removes it", d.Framework)
 	}
 	return fmt.Sprintf("the deadline in its body has passed, so %s would discard it without running it; a redrive cannot edit a body, "+
-		"but with -q 'instant($body.%s) < NOW()', move sets it aside, and delete removes it", d.Framework, d.BodyField)
+		"but with -q '%s AND instant($body.%s) < NOW()', move sets it aside, and delete removes it", d.Framework, framework.TaskInBody, d.BodyField)
 }
 
 func (it *item) overdue() bool { return it.deadline.Missed(time.Now()) }

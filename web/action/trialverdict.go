@@ -54,10 +54,6 @@ func (t *trial) doubts() []string {
 	return lines
 }
 
-func (t *trial) hasAPI() bool {
-	return !slices.ContainsFunc(t.targets, func(w *targetWatch) bool { return !w.hasAPI })
-}
-
 func (t *trial) whyBlind() string {
 	why := t.blind
 	for _, target := range t.targets {
@@ -104,10 +100,5 @@ func (t *trial) consumption() string {
 	if !slices.ContainsFunc(t.targets, func(w *targetWatch) bool { return !w.proof.Collected() }) {
 		return fmt.Sprintf("%s acknowledged, by the broker's statistics, and none came back within %s.", subject, t.trialWait())
 	}
-
-	unseen := "acknowledgements"
-	if !t.hasAPI() {
-		unseen = "without RabbitMQ's management API, acknowledgements and the queue's current dead-letter route"
-	}
-	return fmt.Sprintf("%s taken, and none came back within %s. That does not prove success: %s could not be seen.", subject, t.trialWait(), unseen)
+	return fmt.Sprintf("%s taken, and none came back within %s. That does not prove success.", subject, t.trialWait())
 }

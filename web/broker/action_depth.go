@@ -150,7 +150,8 @@ func (r *Router) onceWithin(ctx context.Context, limit time.Duration, f func() e
 // AckStatistics returns what a trial judges a queue by. available is false without RabbitMQ's management API.
 // An API that fails stays available, since a trial must not fall back to the weaker rule.
 func (r *Router) AckStatistics(ctx context.Context, queue string) (_ ackproof.Statistics, available bool) {
-	if r.management == nil || r.broker.Product != source.RabbitMQ {
+	// The demo's broker has a name of its own, and RabbitMQ's API.
+	if r.management == nil || (r.broker.Product != source.RabbitMQ && r.management.Version(ctx).Product != source.RabbitMQ) {
 		return ackproof.Statistics{}, false
 	}
 

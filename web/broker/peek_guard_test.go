@@ -169,7 +169,7 @@ func TestSnapshotOfASilentQuorumQueueIsIncomplete(t *testing.T) {
 				s.waiting, s.others = 0, ^uint32(0) // with its own, that makes 0 consumers
 			}
 		}
-		c, stop := s.start(t, Config{Snapshot: true})
+		c, stop := s.start(t, Config{Snapshot: true, Accept: []source.Risk{source.RiskDelayedRetry}}) // the script requeues nothing
 		defer stop()
 		for _, released := range []bool{false, true} {
 			time.Sleep(2 * DefaultDialTimeout)

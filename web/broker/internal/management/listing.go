@@ -89,7 +89,7 @@ func (m *Client) completeListing(ctx context.Context, vhost string, l *Listing) 
 		queues = fillList(ctx, m, &l.Queues, "queues", vhost, "name,type,arguments,exclusive,auto_delete")
 	})
 	if l.Broker.Product == "" {
-		asking.Go(func() { l.Broker = m.version(ctx) })
+		asking.Go(func() { l.Broker = m.Version(ctx) })
 	}
 	if l.Policies == nil {
 		l.Policies = m.Policies(ctx, vhost)
@@ -123,8 +123,8 @@ func fillList[T any](ctx context.Context, m *Client, list *[]T, what, vhost, col
 	return err
 }
 
-// version returns the zero Broker unless the API is known to be RabbitMQ's or LavinMQ's.
-func (m *Client) version(ctx context.Context) source.Broker {
+// Version returns the zero Broker unless the API is known to be RabbitMQ's or LavinMQ's.
+func (m *Client) Version(ctx context.Context) source.Broker {
 	var overview struct {
 		RabbitMQ string `json:"rabbitmq_version"`
 		LavinMQ  string `json:"lavinmq_version"`
