@@ -87,7 +87,7 @@ func TestNodeCompatACopyIsAsSafeAsItsBrokerAllows(t *testing.T) {
 			tc.arrange(t, c, &cfg)
 
 			r := run(t, cfg)
-			r.untilBindings(t, 1)
+			r.untilState(t, source.Consuming)
 			c.untilCopyParts(t, tc.want)
 			sent := c.publish(t, "events", "k", 0, 5)
 			must(t, r.stop(t))
@@ -105,7 +105,7 @@ func TestNodeCompatAGuardedCopyAppearsNowhere(t *testing.T) {
 	c := newClient(t)
 	c.exchange(t, "events", "direct", nil, "q", "k")
 	first := run(t, accepting(c.copyOf("events", c.node.ManagementURL(), "k", "other"), source.RiskMandatory))
-	first.untilBindings(t, 2)
+	first.untilState(t, source.Consuming)
 	c.untilCopyParts(t, guardedCopy)
 
 	checked(t, c.copyOf("events", c.node.ManagementURL(), "other"), "refuse mandatory?")
@@ -134,7 +134,7 @@ func TestNodeAGuardedCopyOutlastsAnOperator(t *testing.T) {
 			c := newClient(t)
 			c.exchange(t, "events", "direct", nil, "q", "k")
 			r := run(t, c.queueCopy("q"))
-			r.untilBindings(t, 1)
+			r.untilState(t, source.Consuming)
 
 			c.node.Do(t, http.MethodDelete, fmt.Sprintf(path, c.vhost, r.Status().Queue), nil)
 			until(t, "it copies again", func() bool {
@@ -156,7 +156,7 @@ func TestNodeCompatAReconnectedCopyDeletesItsPredecessor(t *testing.T) {
 	var link *proxy
 	link, cfg.URL = via(t, cfg.URL)
 	r := run(t, cfg)
-	r.untilBindings(t, 1)
+	r.untilState(t, source.Consuming)
 	lost := r.Status().Queue
 
 	link.cut()
@@ -215,7 +215,7 @@ func TestNodeCompatFederationGetsNoExchangeOfOurs(t *testing.T) {
 	c.policy(t, "policies", `^(?!amq\.)`, "exchanges", map[string]any{"federation-upstream-set": "all"})
 
 	r := run(t, c.queueCopy("q"))
-	r.untilBindings(t, 1)
+	r.untilState(t, source.Consuming)
 	c.untilCopyParts(t, namedCopy)
 	c.publish(t, "events", "k", 0, 1)
 	r.untilStored(t, 1)

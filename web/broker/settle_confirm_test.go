@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -101,6 +102,21 @@ func TestNodeDrainContinuesAnOlderHistory(t *testing.T) {
 			c.expectDrain(t, dir, want+drainedJobs)
 		})
 	}
+}
+
+// An older drain that has only removed what a peek had stored has changed nothing but a mark in the manifest.
+func TestNodeDrainAfterAnOlderOneThatStoredNothing(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.declare(t, "q", nil)
+	dir := historyFromTestdata(t, "testdata/jobs-c38b438/peeked")
+	path := filepath.Join(dir, "manifest.json")
+	manifest, err := os.ReadFile(filepath.Clean(path))
+	must(t, err)
+	must(t, os.WriteFile(path, bytes.Replace(manifest, []byte(`"drained": false`), []byte(`"drained": true`), 1), 0o600)) // #nosec G703 -- the test's own
+
+	c.publishRedelivered(t)
+	c.expectDrain(t, dir, 2*drainedJobs)
 }
 
 func TestRecentExpectsOnlyWhatMayHaveLostItsAck(t *testing.T) {

@@ -116,6 +116,8 @@ type History struct {
 	closed  bool
 
 	foundClosed bool // the process before has closed it
+	// firstUndrained is the first message that no drain before this process can have removed from its queue.
+	firstUndrained uint64
 
 	added []logged // of what is not synced yet
 	// readOnly says that it belongs to somebody else, is a copy, or cannot be written.

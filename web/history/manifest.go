@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -114,6 +115,10 @@ func (s *History) loadManifest(names []string) error {
 		if m.Runs[i].MaxAge == formerDrainAge {
 			m.Runs[i].MaxAge = 0
 		}
+	}
+	s.firstUndrained = math.MaxUint64
+	if at := slices.IndexFunc(m.Runs, func(r run) bool { return !r.Drained }); at >= 0 {
+		s.firstUndrained = m.Runs[at].First
 	}
 	m.Format = manifestFormat
 	s.manifest = m

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
-
-	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // unremovedState lists the stored messages that their queue may still have. It consists of uvarints: the last sequence
@@ -37,7 +35,7 @@ func (s *History) SaveUnremoved(seqs []uint64, last uint64) error {
 func (s *History) Unremoved() func(seq uint64) bool {
 	data, err := s.State(unremovedState)
 	if data == nil && err == nil { // an older release has left only the mark of an orderly end
-		return func(seq uint64) bool { return !s.foundClosed || !s.storedByDrain(seq) }
+		return func(seq uint64) bool { return !s.foundClosed || seq >= s.firstUndrained }
 	}
 
 	last, n := binary.Uvarint(data)
@@ -56,9 +54,4 @@ func (s *History) Unremoved() func(seq uint64) bool {
 		listed[seq] = true
 	}
 	return func(seq uint64) bool { return seq > last || listed[seq] }
-}
-
-// storedByDrain also counts what another mode had stored before an earlier drain.
-func (s *History) storedByDrain(seq uint64) bool {
-	return slices.ContainsFunc(s.runsOf(seq, s.next-1), func(r run) bool { return r.Mode == source.Drain })
 }
