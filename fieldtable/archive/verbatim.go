@@ -10,6 +10,9 @@ import (
 
 // This file finds the headers that quote a redacted text or the body, as an exception's message does.
 
+// MinQuoted is the length from which a redacted text is also removed where a header quotes it.
+const MinQuoted = repeats.MinSecret
+
 // quotation is what one walk through a content header has collected for that search.
 type quotation struct {
 	secrets []repeats.Secret
@@ -50,18 +53,18 @@ func (b *blanker) findVerbatim(payload []byte, ofBody []repeats.Secret) {
 	q.secrets = append(q.secrets, ofBody...)
 	var edits []repeats.Edit
 	text := 0
-	judged := -1 // the text that isAddress is about
-	isAddress := false
+	judged := -1 // the text that isFact is about
+	isFact := false
 	for _, e := range repeats.FindVerbatim(payload, q.texts, q.secrets) {
 		for q.texts[text].To < e.To {
 			text++
 		}
 		if judged != text {
 			judged = text
-			isAddress = repeats.NamesAddress(q.names[text])
+			isFact = repeats.IsFact(q.names[text], payload[q.texts[text].From:q.texts[text].To])
 		}
 
-		if !isAddress {
+		if !isFact {
 			edits = append(edits, e)
 			b.removed = append(b.removed, Span{e.From, e.To})
 		}

@@ -84,3 +84,55 @@ func TestRedactionKnowsTheNamesOfAddresses(t *testing.T) {
 		}
 	}
 }
+
+func TestAReasonAndATimeStayThoughTheyRepeatARedactedValue(t *testing.T) {
+	const day, at = "2024-01-01", "2024-01-01T10:00:00Z"
+	for name, c := range map[string]struct {
+		secret string
+		message
+	}{
+		"x-death":     {"rejected", message{deaths: []death{{"rejected", "billing", 1}}}},
+		"limit":       {"delivery", message{deaths: []death{{"delivery_limit", "billing", 1}}}},
+		"first death": {"rejected", message{headers: []string{"x-first-death-reason", "rejected"}}},
+		"custom":      {day, message{headers: []string{"x-error", "broken", "x-failed-at", at}}},
+		"in UTC":      {day, message{headers: []string{"x-error", "broken", "DlqTimestampUtc", at}}},
+		"custom JSON": {day, message{headers: []string{"x-error", `{"message":"broken","timestamp":"` + at + `"}`}}},
+		"MassTransit": {day, message{headers: []string{"MT-Reason", "fault", "MT-Fault-Timestamp", at}}},
+		"NServiceBus": {day, message{headers: []string{"NServiceBus.FailedQ", "q", "NServiceBus.TimeOfFailure", day + " 10:00:00:000000 Z"}}},
+		"Wolverine":   {"17041032", message{headers: []string{"exception-type", "No", "exception-message", "no", "failed-at", "1704103200000"}}},
+		"Symfony":     {day, message{headers: []string{symfonySent, "[]", symfonyStamp + "RedeliveryStamp", `[{"redeliveredAt":"` + at + `"}]`}}},
+	} {
+		c.headers = append(c.headers, "x-api-status", c.secret)
+		facts := func() string {
+			f, _ := c.reader(t).Failure()
+			if f == nil {
+				return ""
+			}
+			return fmt.Sprintf("%s|%s", f.Reason, f.Time.UTC())
+		}
+
+		want := facts()
+		c.redact = "x-api-*"
+		if got := facts(); got != want || !(strings.Contains(want, day) || strings.Contains(want, c.secret)) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestOnlyTheBrokersReasonAndAFailuresTimeStay(t *testing.T) {
+	for _, c := range []struct {
+		name, text string
+		stays      bool
+	}{
+		{"x-last-death-reason", "rejected", true},
+		{"reason", "Bearer abcdefgh was rejected", false},
+		{"status", "rejected", false},
+		{"x-error-at", "Login.check(Bearer abcdefgh)", false},
+		{"birth-date", "1990-01-01", false},
+		{"original-date", "1990-01-01", false},
+	} {
+		if got := repeats.IsFact([]byte(c.name), []byte(c.text)); got != c.stays {
+			t.Errorf("%s: %q stays: %t", c.name, c.text, got)
+		}
+	}
+}

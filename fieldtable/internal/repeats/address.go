@@ -12,19 +12,7 @@ import (
 //
 // The package failure reads these records from stored messages, and so cannot be asked. Its tests compare the two.
 func NamesAddress(name []byte) bool {
-	const longest = 64
-	if len(name) > longest {
-		return false
-	}
-
-	letters := make([]byte, 0, longest)
-	for _, c := range name {
-		if c |= 'a' - 'A'; 'a' <= c && c <= 'z' {
-			letters = append(letters, c)
-		}
-	}
-
-	word := strings.TrimPrefix(string(letters), "x")
+	word := lettersOf(name)
 	switch word {
 	case "nservicebusfailedq", "mtfaultinputaddress", "originaldestination", "topicpoisoned", "originalreceivername", "routedqueues",
 		"headerglassdeaths", "headerglasstarget", "headerglasssource", "headerglassoverruled":
@@ -41,6 +29,22 @@ func NamesAddress(name []byte) bool {
 		}
 	}
 	return false
+}
+
+// lettersOf returns the letters of a name in lower case, without a leading x. It is empty for a very long one.
+func lettersOf(name []byte) string {
+	const longest = 64
+	if len(name) > longest {
+		return ""
+	}
+
+	letters := make([]byte, 0, longest)
+	for _, c := range name {
+		if c |= 'a' - 'A'; 'a' <= c && c <= 'z' {
+			letters = append(letters, c)
+		}
+	}
+	return strings.TrimPrefix(string(letters), "x")
 }
 
 // endsInRK tells the abbreviation from the end of a word such as network.

@@ -78,7 +78,7 @@ func stringsIn(text []byte) iter.Seq[jsonString] {
 	}
 }
 
-// appendVerbatimEdits adds the repeats that were found in one text of data. If that is JSON, its addresses stay, and a
+// appendVerbatimEdits adds the repeats that were found in one text of data. If that is JSON, the facts of a failure stay, and a
 // repeat that is a whole value becomes a string.
 func appendVerbatimEdits(edits []Edit, data []byte, text Range, found []Range) []Edit {
 	var quoted []jsonString
@@ -94,7 +94,7 @@ func appendVerbatimEdits(edits []Edit, data []byte, text Range, found []Range) [
 
 		e := Edit{From: r.From, To: r.To}
 		switch {
-		case inString && !quoted[0].isName && NamesAddress(quoted[0].member):
+		case inString && !quoted[0].isName && IsFact(quoted[0].member, data[text.From+quoted[0].From:text.From+quoted[0].To]):
 			continue
 		case !inString && quoted != nil && r != text && json.Valid(data[r.From:r.To]):
 			e.form = asString

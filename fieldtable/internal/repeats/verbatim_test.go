@@ -91,8 +91,9 @@ func FuzzFindVerbatim(f *testing.F) {
 	f.Add("x 12345678 abcdefgh12345678", "12345678", "bcdefgh1")
 	f.Add(`{"a":"12345678","b":[12345678]}`, "12345678", `"b":[123`)
 	f.Fuzz(func(t *testing.T, text, first, second string) {
-		if slices.ContainsFunc(slices.Collect(stringsIn([]byte(text))), func(s jsonString) bool { return NamesAddress(s.member) }) {
-			t.Skip("an address stays")
+		isFact := func(s jsonString) bool { return IsFact(s.member, []byte(text[s.From:s.To])) }
+		if slices.ContainsFunc(slices.Collect(stringsIn([]byte(text))), isFact) {
+			t.Skip("a failure's fact stays")
 		}
 
 		for _, indexed := range []bool{false, true} {
