@@ -137,7 +137,7 @@ func (s *Server) serveExportBodies(w http.ResponseWriter, r *http.Request) error
 	note.CutInCSV, note.CSVLimit = count.Spare, req.View.SureBodyLimit()
 	note.UndecidedCut, note.Unreadable = undecided.Cut, undecided.Unreadable
 	note.Parameters = announce(count).Encode()
-	note.Command = acting.ExportCommand(&req, count, undecided)
+	note.Command = acting.ExportCommand(r.Context(), &req, count, undecided)
 	if params.WantsPart(r) {
 		return s.render(w, r, http.StatusOK, listing.ExportNote(s.links(&req), note))
 	}

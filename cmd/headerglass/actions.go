@@ -224,7 +224,7 @@ func (f *actionFlags) act(
 		if p.Count == 0 || f.DryRun {
 			return nil
 		}
-		if !f.Yes || p.Question != "" || p.Mistaken > 0 {
+		if !f.Yes || p.Question != "" || p.DoubtsFilter() {
 			if err := confirmPlan(ctx, std, p); err != nil {
 				return err
 			}
@@ -305,7 +305,7 @@ func printLines(w io.Writer, lines []string) {
 func confirmPlan(ctx context.Context, std stdio, p *action.Plan) error {
 	in, ok := std.in.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) { // #nosec G115 -- a file descriptor is small
-		if p.Mistaken > 0 {
+		if p.DoubtsFilter() {
 			return errors.New("there is no terminal to confirm on; correct the filter, or add --accept filter and --yes if it is right")
 		}
 		if p.Question != "" {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"net/http"
@@ -99,4 +100,43 @@ func expectNoSecret(t *testing.T, a *actingOn, queue, filter string, n int) {
 		t.Errorf("the plan has the exit code %d: %s%s", code, plan, notes)
 	}
 	a.untilWaiting(t, queue, n)
+}
+
+func TestNodeActionsTakeACauseAsItWasShown(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("dlq", nil)
+	a.put("", "dlq", 0, 10, func(p *amqp.Publishing) {
+		p.Headers["authorization"] = "Bearer abcdefgh"
+		p.Headers["x-exception-message"] = "Disk full"
+		if p.Body[0] < '6' {
+			p.Headers["x-exception-message"] = "Token Bearer abcdefgh was refused"
+		}
+	})
+	a.untilWaiting(t, "dlq", 10)
+
+	redacting := environment{"HEADERGLASS_REDACT=" + manualsPatterns}
+	var largest struct{ Cause string }
+	causes := askedWith(t, redacting, "", "query", "--amqp", a.url, "--queue", "dlq", "--failures")
+	noError(t, json.NewDecoder(strings.NewReader(causes)).Decode(&largest))
+
+	waiting := 10
+	for _, c := range []struct {
+		env        environment
+		op, says   string
+		code, left int
+	}{
+		{environment{}, "!=", "Set HEADERGLASS_REDACT", exitFailed, 10},
+		{redacting, "!=", "delete 4 messages", exitOK, 6},
+		{redacting, "=", "delete 6 messages", exitOK, 0},
+	} {
+		a.untilWaiting(t, "dlq", waiting)
+		filter := "$failure.cause " + c.op + " " + largest.Cause
+		code, out, errs := runCLIWith(t, c.env, "", a.args("delete", "--queue", "dlq", "-q", filter, "--yes")...)
+		if said := out + errs; code != c.code || !strings.Contains(said, c.says) || strings.Contains(said, "hint") {
+			t.Fatalf("%s with %q: exit code %d, want %d, %q and no hint:\n%s", filter, c.env, code, c.code, c.says, said)
+		}
+		waiting = c.left
+	}
+	a.expectOnly(map[string]int{})
 }

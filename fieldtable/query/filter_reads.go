@@ -103,6 +103,11 @@ func propertyRedacted(name string, m *archive.Message, d *fieldtable.Dialect, he
 	if name == "$time" {
 		return f == nil || f.Time.IsZero() // it falls back on $sent
 	}
-	return f != nil && (strings.Contains(f.Reason+f.Type+f.Message+f.Stack+f.Queue, failure.Redacted) ||
-		slices.ContainsFunc(headers, func(header string) bool { return failure.Resets(f.Convention, header) }))
+	if f == nil {
+		return false
+	}
+
+	readsTask := name == "$failure.cause" && f.Convention == "celery"
+	return failure.HasPlaceholder(f.Reason+f.Type+f.Message+f.Stack+f.Queue) || (readsTask && slices.Contains(headers, "task")) ||
+		slices.ContainsFunc(headers, func(header string) bool { return failure.Resets(f.Convention, header) })
 }

@@ -70,3 +70,36 @@ func TestRemovedValuesAreUnknown(t *testing.T) {
 		}
 	}
 }
+
+// A page offers no command for such a filter, because the command would read another cause.
+func TestACauseThatQuotesARedactedValueReadsIt(t *testing.T) {
+	redact, err := archive.ParseRedaction("secret")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const secret = "checkout"
+	for _, c := range []struct {
+		headers []string
+		want    bool
+	}{
+		{[]string{"x-exception-message", secret + " is down"}, true},
+		{[]string{"reason", secret + " is down", "retry-count", "3"}, true},
+		{[]string{"task", secret + ".pay", "id", "1", "lang", "py", "x-first-death-reason", "rejected"}, true},
+		{[]string{"x-exception-message", "Disk full"}, false},
+	} {
+		m, err := archived(archive.Config{Redact: redact}, testMessage{table: encode.Table(func(e *encode.Encoder) {
+			e.Str("secret", secret)
+			for i := 0; i < len(c.headers); i += 2 {
+				e.Str(c.headers[i], c.headers[i+1])
+			}
+		})}).Get(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := compile(t, "$failure.cause != c0123456789").ReadsRedacted(nil)(m); got != c.want {
+			t.Errorf("%q: got %t, want %t", c.headers, got, c.want)
+		}
+	}
+}

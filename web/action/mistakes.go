@@ -1,7 +1,6 @@
 package action
 
 import (
-	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -33,7 +32,7 @@ func (s *selector) countMistaken() (mistaken int, err error) {
 
 			m = q.filtered(m)
 			for _, corrected := range corrections {
-				if corrected.MatchQueued(m, q.Dialect, &s.scratch) != query.Yes {
+				if !s.filter.matches(corrected, m) {
 					mistaken++
 					break
 				}

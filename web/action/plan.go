@@ -33,12 +33,17 @@ type Plan struct {
 	// Mistaken is how many of the messages the filter would leave out if its known mistakes were corrected. A general
 	// consent does not cover those either.
 	Mistaken int
+	// foreignFilter says that the filter seems to be copied from a reader that redacts other values.
+	foreignFilter bool
 
 	needsBCC    bool                   // only on a page
 	ticked      []source.Risk          // with the confirmation
 	trialWaived bool                   // by whoever has confirmed it
 	trialResult actionplan.TrialResult // in the question about the rest
 }
+
+// DoubtsFilter reports whether a general consent does not cover what the filter has selected.
+func (p *Plan) DoubtsFilter() bool { return p.Mistaken > 0 || p.foreignFilter }
 
 func (r *run) describe() *Plan {
 	p := &Plan{Verb: r.Verb, Count: r.count()}
@@ -117,6 +122,7 @@ func (p *Plan) add(q *queuePlan) {
 	p.Rows = append(p.Rows, q.rows[:min(len(q.rows), shownRows-len(p.Rows))]...)
 	p.Question = cmp.Or(p.Question, q.question)
 	p.Mistaken += q.mistaken
+	p.foreignFilter = p.foreignFilter || q.foreignFilter
 	p.needsBCC = p.needsBCC || q.needsBCC()
 }
 

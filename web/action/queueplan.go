@@ -22,9 +22,11 @@ type queuePlan struct {
 	causes  map[string]string // names by id
 	rows    []archive.Message // see Plan.Rows
 
-	question  string // see Plan.Question
-	mistaken  int    // see Plan.Mistaken
-	readyOnly bool   // see Report.ReadyOnly
+	question string // see Plan.Question
+	mistaken int    // see Plan.Mistaken
+
+	foreignFilter bool // see redactedFilter.foreign
+	readyOnly     bool // see Report.ReadyOnly
 }
 
 func newPlan(v Verb, of *Record) *queuePlan {

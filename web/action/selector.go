@@ -24,7 +24,7 @@ type selector struct {
 	sender   sender
 	forecast forecast
 
-	scratch   query.Scratch
+	filter    *redactedFilter
 	plan      *queuePlan
 	rows      *rowKeeper
 	selected  int // whether they can go or not
@@ -52,6 +52,7 @@ func newSelector(ctx context.Context, q *queueRun) *selector {
 	s.moved = sync.OnceValue(func() movedAside { return readMovedAside(q.copies.journal, q.copies.moves, &q.record) })
 	s.batch = newBatch(q)
 	s.rows = newRowKeeper(q.listRules, q.Queue)
+	s.filter = newRedactedFilter(q.Request)
 	s.hinter = newPlanHinter(q.Request)
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
@@ -78,7 +79,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 		// A hint that depended on a redacted value would tell whether a guess of it is right.
 		shown := s.q.censor.shown(s.q.filtered(m))
 		s.hinter.add(shown)
-		if s.batch.full() && s.q.Filter.MatchQueued(shown, s.q.Dialect, &s.scratch) == query.Yes {
+		if s.batch.full() && s.filter.matches(s.q.Filter, shown) {
 			s.pastLimit++
 		}
 	}
@@ -168,11 +169,11 @@ func (s *selector) matches(m archive.Message) (key journal.Fingerprint, chosen, 
 		return key, false, true
 	}
 
-	verdict := s.q.Filter.MatchQueued(s.q.filtered(m), s.q.Dialect, &s.scratch)
-	if verdict == query.Damaged {
+	selected, undecided := s.filter.selects(s.q.filtered(m))
+	if undecided {
 		s.undecided++
 	}
-	return key, false, verdict == query.Yes
+	return key, false, selected
 }
 
 // takesOther counts a message that the page has not chosen, and reports whether the plan includes it.
@@ -227,6 +228,8 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*queuePlan, 
 	p.rows = s.rows.first()
 	p.Warnings = append(p.Warnings, s.batch.warnings(read, p.Count)...)
 
+	p.foreignFilter = s.filter.foreign && p.Count > 0 && !q.accepts(source.RiskFilter)
+
 	var err error
 	if p.mistaken, err = s.countMistaken(); err != nil {
 		return nil, err
@@ -274,8 +277,8 @@ func (s *selector) addNotes(read source.Status) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("The filter cannot decide %s, with damaged headers, a body that is not JSON or has an unknown encoding, "+
 			"or no time of failure or publishing for $time. They stay.", plural.Of(s.undecided, "message")))
 	}
-	p.Warnings = slices.Concat(p.Warnings, s.hints(read), q.Edits.unmatched(p), p.conversions(read.Broker()), p.dropWarnings(),
-		q.holding.warnings(), s.q.earlier.notes(p))
+	p.Warnings = slices.Concat(p.Warnings, s.filter.warnings(), s.hints(read), q.Edits.unmatched(p), p.conversions(read.Broker()),
+		p.dropWarnings(), q.holding.warnings(), s.q.earlier.notes(p))
 }
 
 // noteOthers makes the plan partial if it leaves out matches. A plan that has reached its limit has all that was asked for.

@@ -3,6 +3,7 @@ package failure
 import (
 	"bytes"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -15,6 +16,11 @@ const Redacted = "(redacted)"
 
 // overwritten is the least that redaction leaves of a value which a text repeats. The length tells nothing of the cause.
 const overwritten = "********"
+
+// HasPlaceholder reports whether a text looks as if redaction had removed it, or a part of it.
+func HasPlaceholder(text string) bool {
+	return strings.Contains(text, Redacted) || strings.Contains(text, overwritten)
+}
 
 func overwrittenLength(b []byte) int { return len(b) - len(bytes.TrimLeft(b, "*")) }
 

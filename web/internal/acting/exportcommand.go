@@ -2,6 +2,7 @@ package acting
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,7 +16,9 @@ import (
 
 // ExportCommand returns the command that reads the matches again, with their whole bodies, from the sources that have
 // cut some. It leaves out those that cannot be read again, such as an exchange or a drained queue.
-func ExportCommand(req *params.Request, bodies sources.BodyCount, undecided sources.UndecidedCount) (command listing.ExportCommand) {
+func ExportCommand(
+	ctx context.Context, req *params.Request, bodies sources.BodyCount, undecided sources.UndecidedCount,
+) (command listing.ExportCommand) {
 	names := slices.Concat(bodies.CutIn, undecided.CutIn)
 	slices.Sort(names)
 
@@ -47,7 +50,7 @@ func ExportCommand(req *params.Request, bodies sources.BodyCount, undecided sour
 		if d := req.Query.Dialect; d != nil && d != sources.DialectAt(status.Product) {
 			line += " --dialect " + d.Name()
 		}
-		filter, obstacle := v.PortableFilter(req.Query)
+		filter, obstacle := exportFilter(ctx, v, req.Query)
 		if filter != "" {
 			line += " -q " + shellword.Arg(filter)
 		}
@@ -60,6 +63,16 @@ func ExportCommand(req *params.Request, bodies sources.BodyCount, undecided sour
 
 	command.Line = strings.Join(lines, "; ")
 	return command
+}
+
+// exportFilter leaves out a filter that names what the messages have only here, such as the cause of a redacted error.
+func exportFilter(ctx context.Context, v sources.View, q sources.Query) (filter, obstacle string) {
+	if q.FilterWithRange().MayNamePlaceholder() {
+		if withheld, err := v.ReadsWithheld(ctx, q, false); withheld || err != nil {
+			return "", "a redacted value"
+		}
+	}
+	return v.PortableFilter(q)
 }
 
 // needsConsent is true even if the page has that consent. A line to paste must not pass it on unread.
