@@ -64,7 +64,8 @@ func TestNodeDrainTakesAPeekedMessageForOneRemoval(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "history")
 	for round := range uint64(2) {
 		c.publish(t, "", "q", 0, drainedJobs)
-		c.readRedacted(t, source.Peek, dir, "", drainedJobs)
+		peeked := openHistory(t, dir, history.Config{Source: &history.Source{Origin: history.Origin{Nodes: []string{c.node.Addr()}, Queue: "q"}, Mode: source.Peek}})
+		c.readRedactedInto(t, peeked, source.Peek, "", drainedJobs)
 		c.ready(t, "q", drainedJobs)
 		c.expectDrain(t, dir, (round+1)*drainedJobs)
 	}
