@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// MinSecret is the length from which a repeat is no coincidence.
+// MinSecret is the length from which a repeat is not taken for a coincidence.
 const MinSecret = 8
 
 const (

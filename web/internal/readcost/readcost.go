@@ -10,7 +10,7 @@ import (
 
 // Read is what is known of a read that has not begun. The zero value is free.
 type Read struct {
-	// Ordered is set if the user wants this very read, so that a risk which they have accepted is no cost. That consent
+	// Ordered is set if the user wants this very read, so that a risk which they have accepted does not count. That consent
 	// does not cover a further read of our own choosing.
 	Ordered bool
 	// Findings are those of the preflight check of an Ordered read.

@@ -19,7 +19,7 @@ const (
 	// KeepsDeadQueues has several nodes with Khepri, from RabbitMQ 4.2 on. It leaves a dead node's queues bound, even
 	// exclusive ones.
 	KeepsDeadQueues
-	// OtherCluster deletes a dead node's exclusive queues, or is no RabbitMQ.
+	// OtherCluster deletes a dead node's exclusive queues, or is another product.
 	OtherCluster
 )
 
