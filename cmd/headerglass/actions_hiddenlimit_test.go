@@ -95,6 +95,9 @@ func TestNodeCompatAHiddenLimitCostsATwentiethAtMost(t *testing.T) {
 				a.untilWaiting(t, "dlq", moved-sent)
 			}
 
+			if tt.worker { // the job that it holds goes back when it leaves, and must not overflow the queue
+				eventual(t, "jobs has room", func() bool { return a.waitingIn(t, "jobs") < limit-1 })
+			}
 			least := waiting + sent - finish() - tt.mostLost
 			eventual(t, fmt.Sprintf("jobs has at least %d messages", least), func() bool { return a.waitingIn(t, "jobs") >= least })
 		})
@@ -129,6 +132,51 @@ func TestNodeCompatATargetWithoutALimitGetsEverything(t *testing.T) {
 	}
 }
 
+// workInBatches takes the jobs that its prefetch allows, and acknowledges them together after a pause.
+func (a *actingOn) workInBatches(queue string, size int, pause time.Duration) (stop func()) {
+	var held int
+	return a.work(queue, size, func(_ *amqp.Channel, d amqp.Delivery) {
+		held++
+		if held%size == 0 {
+			time.Sleep(pause)
+			_ = d.Ack(true) // it fails once the worker is stopped
+		}
+	})
+}
+
+func TestNodeABatchIsNotTakenForALimit(t *testing.T) {
+	testtier.Exhaustive(t)
+	t.Parallel()
+	for _, kind := range []string{"classic", "quorum"} {
+		for _, pause := range []time.Duration{20 * time.Millisecond, 200 * time.Millisecond} {
+			t.Run(kind+" "+pause.String(), func(t *testing.T) {
+				t.Parallel()
+				a := startActing(t, sharedNode.Node(t))
+				a.filled("jobs", amqp.Table{"x-queue-type": kind}, 120)
+				a.filled("dlq", nil, 600)
+				defer a.workInBatches("jobs", 10, pause)()
+
+				a.act(exitOK, "move", "--queue|dlq|--all|--to|jobs|--management|off", "600 messages moved")
+				a.untilWaiting(t, "dlq", 0)
+			})
+		}
+	}
+}
+
+// The messages run out before the budget does, and this user cannot rule out a stream.
+func TestNodeAFewMessagesForAFullQueueFail(t *testing.T) {
+	testtier.Exhaustive(t)
+	t.Parallel()
+	const limit = 1000
+	a := startActing(t, sharedNode.Node(t))
+	a.limitByPolicy("jobs", map[string]any{"max-length": limit})
+	a.filled("jobs", nil, limit)
+	a.filled("dlq", nil, 40)
+
+	_, flags := a.limitedUser("^$", ".*")
+	a.act(exitFailed, "move", "--queue|dlq|--all|--to|jobs|--accept|bcc"+flags, "did not grow beyond 1000")
+}
+
 // A user without configure cannot tell a stream, whose count stands still for seconds, from a full queue.
 func TestNodeAStreamIsNotTakenForAFullQueue(t *testing.T) {
 	testtier.Exhaustive(t)
@@ -141,4 +189,7 @@ func TestNodeAStreamIsNotTakenForAFullQueue(t *testing.T) {
 	a.act(exitOK, "move", "--queue|dlq|--all|--to|log|--accept|bcc"+flags, "300 messages moved")
 	a.untilWaiting(t, "dlq", 0)
 	a.untilWaiting(t, "log", 450)
+
+	a.filled("few", nil, 3)
+	a.act(exitOK, "move", "--queue|few|--all|--to|log|--accept|bcc"+flags, "3 messages moved")
 }

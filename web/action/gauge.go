@@ -231,10 +231,10 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	case g.drops(ctx, now):
 		remark("%s Nobody consumes from it, so it may have dropped them at a limit that could not be seen.", difference(queue, now.Ready, want))
 		return errTargetDrops
-	case g.stalled, g.steps != nil && g.steps.full() && g.t.facts.ExactDepth:
+	case g.stalled, g.endedFull(ctx, now):
 		remark("%s", g.stoppedGrowing())
 		return errTargetDrops
-	case g.steps != nil && g.steps.stagnant():
+	case g.steps != nil && (g.steps.stagnant() || g.steps.spent()):
 		remark("%s", g.stoppedGrowing())
 	case short > 0:
 		remark("%s It has no consumer, but a client may poll it with basic.get.", difference(queue, now.Ready, want))

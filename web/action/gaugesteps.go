@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// streamLag is how long a stream's count stands still like that of a full queue. Some users cannot ask for the type.
+const streamLag = 6 * time.Second
+
 // headrooms has what a run has learned of each target, so that a second queue does not try the same limit again.
 type headrooms map[targetName]*headroom
 
@@ -67,7 +70,7 @@ func (g *gauge) countStep(ctx context.Context, inFlight int, await func() bool, 
 		return
 	}
 
-	if glimpse.Counted && s.accountsFor(g.confirmed-s.observed, g.tally(glimpse)) {
+	if glimpse.Counted && s.accountsFor(g.confirmed-s.observed, glimpse.Ready) {
 		g.early = glimpse
 		return
 	}
@@ -77,20 +80,14 @@ func (g *gauge) countStep(ctx context.Context, inFlight int, await func() bool, 
 
 // awaitHeadroom counts the queue until a message may go, and returns that count. It sets g.stalled if none may.
 func (g *gauge) awaitHeadroom(ctx context.Context, now Depth) Depth {
-	const firstPause, longestPause = 2 * time.Millisecond, 50 * time.Millisecond
-	const streamLag = 6 * time.Second
+	const firstPause, longestPause = 2 * time.Millisecond, 10 * time.Millisecond
 
-	// A stream's count stands still like that of a full queue, and then jumps. Some users cannot ask for the type.
 	mayLag := !g.t.facts.ExactDepth
-	patience := pollerPause
-	if mayLag {
-		patience = streamLag
-	}
-
 	s := g.steps
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(streamLag)
 	for pause := firstPause; s.allowance() == 0; pause = min(pause*3/2, longestPause) {
-		if (s.full() && !mayLag) || time.Now().After(deadline) {
+		overdue := time.Now().After(deadline)
+		if (s.full && !mayLag) || (overdue && (s.full || !now.Counted)) {
 			g.stalled = true
 			break
 		}
@@ -108,6 +105,30 @@ func (g *gauge) awaitHeadroom(ctx context.Context, now Depth) Depth {
 		g.observe(now)
 	}
 	return now
+}
+
+// endedFull reports whether the last steps have met a limit. Few messages leave none for a probe, but without a
+// consumer, a count that does not move at all is evidence enough.
+func (g *gauge) endedFull(ctx context.Context, now Depth) bool {
+	s := g.steps
+	if s == nil {
+		return false
+	}
+
+	worked := g.consumed || now.Consumers > 0 || s.workers.seen()
+	standing := now.Counted && now.Ready == s.peak && s.stagnant()
+	if g.t.facts.ExactDepth || g.expires() || worked || !standing { // with an exact count, drops has judged that
+		return s.full
+	}
+
+	for deadline := time.Now().Add(streamLag); time.Now().Before(deadline) && sleep(ctx, lookEvery); {
+		later := g.count(ctx)
+		g.observe(later)
+		if later != now {
+			return false
+		}
+	}
+	return true
 }
 
 // stoppedGrowing describes a queue whose count has not followed the latest steps.

@@ -12,33 +12,33 @@ const (
 	assumedLimit = 100
 	// A limit of n messages may cost n/lossDivisor of them before it is found.
 	lossDivisor = 20
-	// recentSteps is how many steps tell the workers' pace. Fewer than fewestSteps tell nothing.
-	recentSteps = 10
-	fewestSteps = 3
-
+	// reserve is the part of that which is kept for the last probe. It is more than a slow worker takes in a step.
+	reserve = 2
+	// watchTime is how long the workers are watched before the probe that may end the sending.
 	watchTime = 500 * time.Millisecond
 )
 
 // headroom decides how many messages may go to a queue that can have a length limit which we cannot see. It does no
 // I/O, and is told the time.
 //
-// Such a queue confirms every message, and drops its oldest. If it then has fewer messages than expected, a worker may
-// just as well have taken them, so no count proves a drop. But a count proves room: the limit is at least the highest
-// count seen. Up to that peak, sending is safe. Each step beyond it stays in doubt, until a later count is as high as
-// the step should have made it. A limit just at the peak would have dropped all that is in doubt, so that sum is kept
-// within a budget.
+// Such a queue confirms every message, and drops its oldest. But its limit is a sharp ceiling: it is at least the
+// highest count seen, and the count right after a drop is at it. So a step that ends clearly below that peak costs
+// nothing. One that ends at the peak and lacks messages stays in doubt until a later count is higher. What the doubts
+// may have dropped is kept within a budget, and each step exceeds the peak by what is left of that.
 //
-// Workers take messages between a count and the next step, and would keep the count from ever rising. What they have
-// regularly taken in that time is therefore added to a step.
+// Workers can use up the budget by chance, so that alone never ends the sending. Sending then goes on below the peak,
+// while they are watched. The queue is full only if a last probe lands at the peak again, and they cannot explain that.
 type headroom struct {
-	peak int64
-	last tally
-	// steps are the latest ones, and doubts those that no count has cleared.
-	steps  []step
-	doubts []doubt
-	low    lowLimit
-	// watched is the sum of the steps since the budget was used up, until they have taken watchTime.
-	watched step
+	peak    int64
+	last    tally
+	doubts  []step
+	workers workers
+	// watched is the time since the latest doubt or last probe.
+	watched time.Duration
+	// probes counts the last probes that have ended at the peak. Each doubles the next watch, since it may have cost messages.
+	probes int
+	// landed says that the latest step was such a probe, and that workers cannot explain it.
+	landed, full bool
 }
 
 // tally is a count of ready messages, with none of ours in flight.
@@ -49,235 +49,253 @@ type tally struct {
 
 // step is what happened between two counts.
 type step struct {
-	// top is the first count plus what was sent, and missing how far the second count was below that.
-	top, missing int64
-	took         time.Duration
-	// starved says that workers may have run out of messages, and so have not shown their pace.
-	starved bool
+	sent int64
+	// top is the first count plus what was sent, and reached the count right after the sending.
+	top, reached int64
+	// rose says that this was a new peak.
+	rose bool
+	took time.Duration
 }
 
-// doubt is a step beyond the peak.
-type doubt struct {
-	step
-	// expected is its top, less what workers usually take.
-	expected int64
-	// hidden says that it has not raised the peak at all.
-	hidden bool
-}
+// missing returns how many messages were taken or dropped, less those that others have published.
+func (s step) missing() int64 { return s.top - s.reached }
 
 // begin takes the first count of a transfer.
 func (h *headroom) begin(now tally) {
-	h.peak = max(h.peak, now.ready)
+	h.raisePeak(now.ready)
 	h.last = now
 }
 
 // accountsFor reports whether a count that may have overtaken some of the sent messages has them all.
-func (h *headroom) accountsFor(sent int64, now tally) bool {
-	taken := int64(math.Ceil(h.workers().perSecond * now.at.Sub(h.last.at).Seconds()))
-	return now.ready >= h.last.ready+sent-taken
+func (h *headroom) accountsFor(sent, ready int64) bool {
+	return ready >= h.last.ready+sent-h.workers.quartile(upper)
 }
 
 // observe takes the count after so many more messages were confirmed. glimpse is an earlier count that may lack some
-// of them, or zero.
+// of them, or the zero tally.
 func (h *headroom) observe(sent int64, glimpse, now tally) {
 	highest := now
-	if glimpse.ready > now.ready {
+	if glimpse.ready >= max(now.ready, 1) {
 		highest = glimpse
 	}
+	s := step{sent: sent, top: h.last.ready + sent, reached: highest.ready, took: highest.at.Sub(h.last.at)}
+	s.rose = s.reached > h.peak
 
-	s := step{top: h.last.ready + sent, took: now.at.Sub(h.last.at)}
-	s.missing = max(s.top-now.ready, 0)
-	s.starved = h.last.ready == 0 || now.ready == 0
-	if s.top > h.safe() {
-		expected := s.top - h.workers().take(highest.at.Sub(h.last.at))
-		h.doubts = append(h.doubts, doubt{step: s, expected: max(expected, h.peak+1), hidden: highest.ready <= h.peak})
+	// If the count goes on falling, the probe has only met the beginning of a worker's batch.
+	h.full = h.full || (h.landed && h.last.ready-now.ready <= 1)
+	probed := h.lastProbeIsDue() && s.top > h.peak
+	h.landed = probed && !s.rose && h.inDoubt(s) && h.workers.cannotExplain(s)
+	h.last = now
+
+	h.watched += s.took
+	if probed {
+		h.watched = 0
+	}
+	if probed && h.inDoubt(s) {
+		h.probes++
 	}
 
-	h.low.observe(s, h.last, now, h.peak)
-	h.peak = max(h.peak, highest.ready)
-	h.doubts = slices.DeleteFunc(h.doubts, func(d doubt) bool { return d.expected <= h.peak })
-	h.steps = append(h.steps[max(len(h.steps)-2*recentSteps, 0):], s)
-	h.last = now
-	h.watchWorkers(s)
+	h.raisePeak(s.reached)
+	if h.inDoubt(s) {
+		h.doubts = append(h.doubts, s)
+		h.watched = 0
+		return
+	}
+
+	h.workers.add(s)
+	if s.top > h.peak { // a low limit must stop every step
+		h.doubts = slices.DeleteFunc(h.doubts, h.low)
+	}
 }
+
+// raisePeak clears the doubts that a count has left behind. What they lacked went to the workers.
+func (h *headroom) raisePeak(ready int64) {
+	if ready <= h.peak {
+		return
+	}
+	h.peak = ready
+	h.probes = 0
+	h.landed = false
+	h.full = false
+
+	var remaining []step
+	for _, d := range h.doubts {
+		if h.inDoubt(d) {
+			remaining = append(remaining, d)
+		} else {
+			h.workers.add(d)
+		}
+	}
+	h.doubts = remaining
+}
+
+// inDoubt reports whether a step may have met a limit.
+func (h *headroom) inDoubt(s step) bool {
+	if h.low(s) {
+		return s.top > h.peak && s.reached == h.peak && s.reached > 0 && !s.rose
+	}
+
+	takenBeforeCount := 1 + h.workers.usualTake()/2
+	return s.reached >= h.peak-takenBeforeCount
+}
+
+// low reports whether a step can only have met a limit below assumedLimit. That must show more clearly.
+func (h *headroom) low(s step) bool { return s.top <= h.safe() }
 
 // safe is the count that the queue is taken to hold without a drop.
 func (h *headroom) safe() int64 { return max(h.peak, assumedLimit) }
 
-// budget is how many messages may be in doubt. It keeps a margin for the error in what workers are expected to take.
-func (h *headroom) budget() int64 {
-	whole := h.safe() / lossDivisor
-	workers := h.workers()
-	if workers.take(workers.average) == 0 {
-		return whole
+// budget is how many messages a limit at the peak may drop.
+func (h *headroom) budget() int64 { return h.safe() / lossDivisor }
+
+// left returns the budget, less what a limit at the peak would have dropped.
+func (h *headroom) left() int64 {
+	if !h.workers.busy() {
+		left := h.budget()
+		for _, d := range h.doubts {
+			left -= d.top - h.peak
+		}
+		return left
 	}
-	return whole - whole/5
+
+	// Workers whose take varies can use up the plain budget without any limit. A longer watch earns another try.
+	tries := 1 + int64(math.Log2(float64(1+h.watched/watchTime)))
+	left := float64(h.budget() + tries*h.workers.spread())
+	for _, d := range h.doubts {
+		left -= min(float64(d.missing())-h.workers.takeIn(d.took), float64(d.top-h.peak))
+	}
+	return int64(left)
 }
 
-// doubted returns how many messages a limit at the peak would have dropped.
-func (h *headroom) doubted() (n int64) {
-	for _, d := range h.doubts {
-		n += min(d.expected-h.peak, d.top-assumedLimit)
+// spent reports whether nothing but a last probe may go beyond the peak.
+func (h *headroom) spent() bool {
+	if h.workers.busy() {
+		return h.left() <= h.budget()/8 // their pace is an estimate
 	}
-	return n
+	return h.left() <= reserve
 }
 
 // stagnant reports whether the count has failed to follow a step, and has not caught up since.
 func (h *headroom) stagnant() bool {
-	return h.spent() || slices.ContainsFunc(h.doubts, func(d doubt) bool { return d.hidden })
+	return slices.ContainsFunc(h.doubts, func(d step) bool { return !d.rose })
 }
 
-// spent reports whether the count has stopped following, so that nothing more may go beyond the peak.
-func (h *headroom) spent() bool { return h.low.found || h.doubted() >= h.budget() }
+func (h *headroom) lastProbeIsDue() bool {
+	decisive := slices.ContainsFunc(h.doubts, h.low) || (!h.workers.busy() && h.workers.resting())
+	return h.spent() && h.watched >= watchTime<<h.probes && decisive
+}
 
-// watchWorkers measures their pace once the budget is used up. It judges that only once, since a measurement that is
-// repeated would sooner or later be low by chance.
-func (h *headroom) watchWorkers(s step) {
+// lastProbe returns its size.
+func (h *headroom) lastProbe() int64 {
+	refill := h.peak - h.last.ready
 	switch {
-	case !h.spent():
-		h.watched = step{}
-	case h.watched.took < watchTime && s.top <= h.safe():
-		h.watched.missing += s.missing
-		h.watched.took += s.took
+	case slices.ContainsFunc(h.doubts, h.low):
+		return refill + (assumedLimit-h.peak+1)/2
+	case refill > reserve: // this goes first, since a short step gives workers the least time
+		return refill
 	}
-}
-
-// full reports whether the workers are also too slow to have taken what is missing. Sending ends then, so chance must
-// not explain it, which varies a number of jobs by about its square root.
-func (h *headroom) full() bool {
-	const deviations = 6
-	const rarely = 0.5 // jobs in a step
-
-	if h.low.found || h.watched.took < watchTime {
-		return h.low.found
-	}
-
-	var missing, usual float64
-	for _, d := range h.doubts {
-		missing += float64(d.missing)
-		usual += float64(h.watched.missing) * d.took.Seconds() / h.watched.took.Seconds()
-	}
-	return usual < rarely*float64(len(h.doubts)) || missing > usual+1+deviations*math.Sqrt(usual)
+	return refill + reserve + h.workers.smallBatch()
 }
 
 // allowance returns how many messages may go before the next count. It is 0 while room has to be waited for.
 func (h *headroom) allowance() int64 {
 	switch {
-	case h.full(), h.low.pausing():
+	case h.full, h.landed:
 		return 0
+	case h.lastProbeIsDue():
+		return h.lastProbe()
 	case h.spent(): // other publishers get some room too
 		return max(h.peak-h.budget()-h.last.ready, 0)
 	}
 
-	// A fifth of the budget is kept for a second try, in case a worker has taken the step.
-	beyond := min(h.safe()/lossDivisor*4/5, h.budget()-h.doubted())
-	workers := h.workers()
-	refill := h.peak - h.last.ready
-	taken := workers.take(workers.shortest)
-
-	// A step that the workers are likely to hide would only use up the budget.
-	if refill > beyond+taken || workers.surprise() > float64(beyond) {
-		return h.safe() - h.last.ready
-	}
-	return max(refill+beyond+taken, h.safe()-h.last.ready)
+	beyond := min(h.left(), h.budget()) - reserve
+	beyond -= (beyond + 3) / 8 // for a second try, in case a worker hides this one
+	return max(h.peak+h.workers.usualTake()+max(beyond, 1), h.safe()) - h.last.ready
 }
 
-// workerPace is how the queue's workers have taken messages in the recent steps. The zero value has no workers.
-type workerPace struct {
-	perSecond float64
-	// deviation is the standard deviation from that, in messages a step.
-	deviation         float64
-	shortest, average time.Duration // of the steps
+// workers is what a queue's workers have taken in the steps that have dropped nothing. The zero value has none.
+type workers struct {
+	recent []step
+	// takes is what was missing after the latest steps that sent something. The others take another time.
+	takes []int64
 }
 
-// workers goes only by the steps that cannot have dropped anything.
-func (h *headroom) workers() (w workerPace) {
-	steps := slices.DeleteFunc(slices.Clone(h.steps), func(s step) bool { return s.top > h.safe() || s.starved || s.took <= 0 })
-	steps = steps[max(len(steps)-recentSteps, 0):]
-	if len(steps) < fewestSteps {
-		return w
-	}
+func (w *workers) add(s step) {
+	const mostSteps, mostTakes = 64, 9
 
-	var missing int64
-	var took time.Duration
-	w.shortest = steps[0].took
-	for _, s := range steps {
-		missing += s.missing
-		took += s.took
-		w.shortest = min(w.shortest, s.took)
+	w.recent = append(w.recent[max(len(w.recent)+1-mostSteps, 0):], s)
+	if s.sent > 0 && s.reached > 0 { // workers that run out of messages do not show their pace
+		w.takes = append(w.takes[max(len(w.takes)+1-mostTakes, 0):], max(s.missing(), 0))
 	}
-	w.perSecond = float64(missing) / took.Seconds()
-	w.average = took / time.Duration(len(steps))
-
-	var squares float64
-	for _, s := range steps {
-		off := float64(s.missing) - w.perSecond*s.took.Seconds()
-		squares += off * off
-	}
-	w.deviation = math.Sqrt(squares / float64(len(steps)))
-	return w
 }
 
-// take returns how many messages the workers can be relied on to take. A rare batch raises the average, but not this.
-func (w workerPace) take(d time.Duration) int64 {
-	if w.deviation > 2*w.perSecond*w.average.Seconds() {
+// The quartiles.
+const (
+	lower = iota + 1
+	median
+	upper
+)
+
+// quartile returns one of what they take in a step. It is 0 if that is unknown, or if they have stopped.
+func (w *workers) quartile(n int) int64 {
+	const fewestTakes = 3
+	if len(w.takes) < fewestTakes || !w.seen() {
 		return 0
 	}
-	return int64(w.perSecond * d.Seconds())
+	return slices.Sorted(slices.Values(w.takes))[(len(w.takes)-1)*n/4]
 }
 
-// surprise returns how many more messages the workers may well take in a step than in the shortest one.
-func (w workerPace) surprise() float64 {
-	const deviations = 1.5
-	return deviations*w.deviation + w.perSecond*(w.average-w.shortest).Seconds()/2
+// usualTake is added to each step, or the count would never rise. A batch now and then does not raise it.
+func (w *workers) usualTake() int64 { return min(w.quartile(median), 2*w.quartile(lower)) }
+
+func (w *workers) seen() bool { return w.takeIn(time.Second) > 0 }
+
+// busy reports whether they take something in nearly every step.
+func (w *workers) busy() bool { return w.usualTake() > 0 }
+
+// spread is how much their take varies, beyond the one job that a count may or may not include.
+func (w *workers) spread() int64 { return max(w.quartile(upper)-w.quartile(lower)-1, 0) }
+
+// takeIn returns how many messages they take in so much time, on average.
+func (w *workers) takeIn(d time.Duration) float64 {
+	var taken int64
+	var took time.Duration
+	for _, s := range w.recent {
+		taken += s.missing()
+		took += s.took
+	}
+	if taken <= 0 || took <= 0 {
+		return 0
+	}
+	return float64(taken) * d.Seconds() / took.Seconds()
 }
 
-// lowLimit finds a limit below assumedLimit. There the count stays level whatever is sent, as it can beside workers
-// that take just as many. But those go on at their pace when sending pauses.
-type lowLimit struct {
-	levelSteps int // in a row
-	// latest is the step that has begun a pause, and from the count after it.
-	latest step
-	from   tally
-
-	found, ruledOut bool
+// resting reports whether they took nothing in the latest step.
+func (w *workers) resting() bool {
+	return len(w.recent) > 0 && w.recent[len(w.recent)-1].missing() <= 0
 }
 
-func (l *lowLimit) pausing() bool {
-	const suspicious = 2
-	return l.levelSteps >= suspicious && !l.found && !l.ruledOut
-}
-
-func (l *lowLimit) observe(s step, before, now tally, peak int64) {
-	if l.pausing() {
-		l.judgePause(now)
-		return
+// smallBatch returns the size of a batch that would hide a last probe, or 0. In step with it, it could hide every one.
+func (w *workers) smallBatch() (size int64) {
+	if w.quartile(median) > 0 {
+		return 0
 	}
 
-	const jitter, fewestMissing = 1, 8
-	level := max(before.ready-now.ready, now.ready-before.ready, peak-now.ready) <= jitter
-	if !level || s.starved || s.missing < fewestMissing || s.top > assumedLimit {
-		l.levelSteps = 0
-		return
+	for _, s := range w.recent {
+		if s.missing() >= reserve && s.missing() <= reserve+1 {
+			size = max(size, s.missing())
+		}
 	}
-
-	l.levelSteps++
-	l.latest = s
-	l.from = now
+	return size
 }
 
-func (l *lowLimit) judgePause(now tally) {
-	const shortestPause, slowest = 100 * time.Millisecond, 0.25
-
-	paused := now.at.Sub(l.from.at)
-	taken := l.from.ready - now.ready
-	switch {
-	case now.ready == 0, taken < 0:
-		l.levelSteps = 0
-	case taken == 0: // a worker may have been held up
-	case float64(taken)*l.latest.took.Seconds() >= slowest*float64(l.latest.missing)*paused.Seconds():
-		l.ruledOut = true
-	case paused >= shortestPause+2*l.latest.took:
-		l.found = true
+// cannotExplain reports whether a step lacks a number of messages that they have not come near in any recent one. A
+// larger batch explains nothing, since it would have shown. Single jobs do, if the step was unusually long.
+func (w *workers) cannotExplain(s step) bool {
+	near := func(r step) bool { return r.missing() > max(s.missing()/3, 1) && r.missing() <= s.missing()+1 }
+	asLong := func(r step) bool { return r.took >= s.took }
+	if s.missing() < reserve || slices.ContainsFunc(w.recent, near) {
+		return false
 	}
+	return slices.ContainsFunc(w.recent, asLong) || float64(s.missing()) > math.Ceil(w.takeIn(s.took))
 }

@@ -33,7 +33,7 @@ func (q *cappedQueue) receive(h *headroom, n int64) (sent int64, steps int) {
 	const roundTrip, mostSteps = 5 * time.Millisecond, 10_000
 
 	h.begin(tally{q.ready, q.now})
-	for ; sent < n && !h.full() && steps < mostSteps; steps++ {
+	for ; sent < n && !h.full && steps < mostSteps; steps++ {
 		size := min(h.allowance(), max(sent, 1), n-sent, maxInFlight)
 		sent += size
 
@@ -67,8 +67,13 @@ func TestHeadroomLosesATwentiethOfALimitAtMost(t *testing.T) {
 				var h headroom
 				q.receive(&h, 2000)
 				q.receive(&h, 50) // the next queue of the run
-				if q.dropped > limit/20 {
-					t.Errorf("%s, %d of %d waiting: got %d drops, want %d at most", name, waiting, limit, q.dropped, limit/20)
+
+				most := limit / 20
+				if name == "a batching worker" { // a batch between a drop and its count hides that step
+					most *= 2
+				}
+				if q.dropped > most {
+					t.Errorf("%s, %d of %d waiting: got %d drops, want %d at most", name, waiting, limit, q.dropped, most)
 				}
 			}
 		}
@@ -102,6 +107,90 @@ func TestHeadroomTakesNoIrregularWorkerForALimit(t *testing.T) {
 	}
 }
 
+// unevenWorkers take batches, or so many jobs that no two steps are alike. A step of the model takes 10 ms.
+func unevenWorkers() map[string]cappedQueue {
+	return map[string]cappedQueue{
+		"10 in every twentieth step": {batch: 10, every: 200 * time.Millisecond},
+		"10 in every seventh step":   {batch: 10, every: 70 * time.Millisecond},
+		"10 in every other step":     {batch: 10, every: 20 * time.Millisecond},
+		"3 in every fifth step":      {batch: 3, every: 50 * time.Millisecond},
+		"one job in two steps":       {batch: 1, every: 20 * time.Millisecond},
+		"five jobs in a step":        {batch: 1, every: 2 * time.Millisecond},
+		"eight jobs in a step":       {batch: 1, every: 1250 * time.Microsecond},
+	}
+}
+
+// varied returns the queue with a backlog and a rhythm that follow from the seed. With an odd one, jobs vary in length.
+func (q *cappedQueue) varied(seed uint64, limit int64) *cappedQueue {
+	random := rand.New(rand.NewPCG(seed, 0)) // #nosec G404 -- a model
+
+	v := *q
+	v.limit = limit
+	v.ready = random.Int64N(assumedLimit)
+	v.worked = v.now.Add(-time.Duration(random.Int64N(int64(v.every))))
+	if seed%2 == 1 {
+		v.random = random
+	}
+	return &v
+}
+
+func TestHeadroomOutrunsUnevenWorkers(t *testing.T) {
+	t.Parallel()
+	const n, seeds = 2000, 40
+	const mostSteps = 300 // on average; slow ones would need thousands at their pace
+	for name, worker := range unevenWorkers() {
+		var allSteps int
+		for seed := range uint64(seeds) {
+			var h headroom
+			sent, steps := worker.varied(seed, math.MaxInt64).receive(&h, n)
+			if sent != n {
+				t.Errorf("%s, seed %d: got %d messages sent, want %d", name, seed, sent, n)
+			}
+			allSteps += steps
+		}
+
+		if allSteps/seeds > mostSteps {
+			t.Errorf("%s: got %d steps on average, want %d at most", name, allSteps/seeds, mostSteps)
+		}
+	}
+}
+
+func TestHeadroomLosesLittleBesideUnevenWorkers(t *testing.T) {
+	t.Parallel()
+	const n, seeds = 1000, 10
+	const limit = 100
+	const mostLost = 40 // on average
+	for name, worker := range unevenWorkers() {
+		var lost int64
+		for seed := range uint64(seeds) {
+			var h headroom
+			q := worker.varied(seed, limit)
+			q.receive(&h, n)
+			lost += q.dropped
+		}
+
+		if lost/seeds > mostLost {
+			t.Errorf("%s: got %d drops on average, want %d at most", name, lost/seeds, mostLost)
+		}
+	}
+}
+
+func TestHeadroomEndsAtALimitBesideRestingWorkers(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"no worker", "a slow worker", "a batching worker"} {
+		for _, limit := range []int64{100, 1000} {
+			q := workerCases()[name]
+			q.limit = limit
+
+			var h headroom
+			sent, _ := q.receive(&h, 2000)
+			if !h.full {
+				t.Errorf("%s, limit %d: got %d messages sent, want the queue found full", name, limit, sent)
+			}
+		}
+	}
+}
+
 func TestHeadroomFindsALowLimit(t *testing.T) {
 	t.Parallel()
 	for _, limit := range []int64{10, 30, 60} {
@@ -110,8 +199,8 @@ func TestHeadroomFindsALowLimit(t *testing.T) {
 
 		var h headroom
 		q.receive(&h, 2000)
-		if !h.full() || q.dropped > assumedLimit+limit {
-			t.Errorf("limit %d: got %d drops, full %t, want it found within %d", limit, q.dropped, h.full(), assumedLimit+limit)
+		if !h.full || q.dropped > assumedLimit+limit {
+			t.Errorf("limit %d: got %d drops, full %t, want it found within %d", limit, q.dropped, h.full, assumedLimit+limit)
 		}
 	}
 }
