@@ -113,7 +113,9 @@ func trialWithEssentialChannels(a *actingOn) {
 	a.deadLetters(20, amqp.Table{"x-queue-type": "quorum"})
 	handled := a.consumeOrders(func(string) bool { return false })
 
-	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s|--accept|unknown-limit"+a.userWithChannels(4), "17 messages redriven.")
+	flags := "--queue|dlq|--q|i >= 3|--accept|unknown-limit" + a.userWithChannels(4)
+	a.act(exitIncomplete, "redrive", flags+"|--trial|5|--trial-wait|2s", "The 5 messages of the trial were taken, and none came back")
+	a.act(exitOK, "redrive", flags, "12 messages redriven.")
 	eventually.Equal(a.t, hangTimeout, "all are handled", handled.Load, 17)
 	a.expect("dlq", "0 1 2")
 }
