@@ -61,7 +61,7 @@ func (s *Server) serveExport(f export.Format) handler {
 		} else if announced, err = announcementOf(r, true); err != nil {
 			return err
 		}
-		covered := req.View.CoverageOf(req.Query).WithUntimed(req.View.Untimed(r.Context(), req.Query).LeftOut)
+		covered := req.View.CoverageOf(req.Query).WithUntimed(req.View.Untimed(r.Context(), req.Query))
 		req.View = req.View.At(nil) // what is evicted meanwhile is not kept
 		return s.respond.Stream(w, r, f.Memory, !f.Compressed, func(ctx context.Context, out *respond.Streamed) error {
 			over, mayCut, err := announced.check(ctx, &req, s.exportLimit(r, f))

@@ -76,6 +76,7 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 	}
 	r.Said = clockTime(m, &req, scratch)
 	r.SaysRead = req.Clock == address.ClockEvent && !scratch.RecordsTime(m, req.DialectOf(m))
+	r.SaysFirst = req.ShowsFailureTime() && scratch.TimeIsFirst(m, req.DialectOf(m))
 	return r
 }
 

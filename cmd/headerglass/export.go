@@ -152,7 +152,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		Sources: view.RecordedNames,
 	}
 	hints := view.Hints(ctx, q, sources.Outcome{Matched: over.Count > 0})
-	untimed := view.Untimed(ctx, q).LeftOut
+	untimed := view.Untimed(ctx, q)
 	selected.Incomplete = view.CoverageOf(q).WithTruncated(limited).WithUntimed(untimed).Remark()
 	var covered sources.Coverage
 	if err := c.write(std, func(w io.Writer) error {

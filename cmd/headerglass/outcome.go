@@ -10,7 +10,6 @@ import (
 	"runtime"
 	"syscall"
 
-	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -70,7 +69,7 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	case covered.Why == sources.ShortBody:
 		why = "the bodies of the rest are truncated, or too large to decompress; raise --body-limit, or see headerglass help query"
 	case covered.Why == sources.ShortUntimed:
-		why = "the rest have no time, and may belong in the range; to ask only about the others, add -q '" + query.WithTime + "'"
+		why = "the rest may belong in the range; to ask only about the others, add -q '" + covered.Untimed.Others() + "'"
 	case covered.Why == sources.ShortHeld && covered.Shared:
 		why = otherConsumer + " held the rest, or was taking it; run this again when it has left, " +
 			"or use query --follow to see new messages as they arrive"

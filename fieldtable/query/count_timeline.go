@@ -24,6 +24,8 @@ type Timeline struct {
 	Bars []uint64
 	// NoTime is those of Count that are in no bar. If that is all of them, First and Last are zero.
 	NoTime NoTime
+	// Retried is only counted for groups of failures.
+	Retried Retried
 }
 
 // HasTimes reports whether First and Last are set.
@@ -51,6 +53,7 @@ func (t *Timeline) Add(other Timeline) {
 	}
 	t.Count += other.Count
 	t.NoTime.add(other.NoTime)
+	t.Retried.add(other.Retried)
 	if len(t.Bars) == 0 {
 		t.Bars = make([]uint64, len(other.Bars))
 	}

@@ -210,6 +210,9 @@ func (g *CauseGroup) note(s *Scratch, at time.Time, axis Axis) {
 		g.Example = s.message.Seq()
 	}
 	g.Timeline.note(&s.message, at, axis)
+	if f := s.failed.failure; f.TimeIsFirst {
+		g.Retried.add(Retried{1, f.Attempts})
+	}
 	g.addReason(s.failed.failure.Reason)
 	if name := s.failureReader().Publisher(); name != nil {
 		g.addPublisher(name, 1)

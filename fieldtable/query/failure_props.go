@@ -104,7 +104,7 @@ func (s *Scratch) recordedTime() time.Time {
 
 // derived reports whether the property is worked out from several headers.
 func (p *property) derived() bool {
-	return p.name == "time" || p.name == "sent" || p.name == "publisher" || strings.HasPrefix(p.name, "failure.")
+	return p.name == "time" || p.name == "time_is_first" || p.name == "sent" || p.name == "publisher" || strings.HasPrefix(p.name, "failure.")
 }
 
 // failureProperties are $time, $sent, $publisher and the fields of $failure.
@@ -134,6 +134,10 @@ func failureProperties() []property {
 				return unreadable
 			}
 			d.setInstant(s.eventTime().UnixNano())
+			return present
+		}},
+		{"time_is_first", propertyBool, "its time is that of the first of several failures", func(s *Scratch, d *datum) presence {
+			*d = datum{class: classBool, bool: s.timeIsFirst()}
 			return present
 		}},
 		{"sent", propertyTime, "when it was published, from seconds or milliseconds", func(s *Scratch, d *datum) presence {
@@ -185,6 +189,7 @@ type Failure struct {
 	Queue, Exchange, RoutingKey string
 	Time                        time.Time
 	Attempts                    uint64
+	TimeIsFirst                 bool // it has failed again after Time
 	RootType, RootMessage       string
 	Site, Cause                 string
 	// Truncated says that the failure is recorded in a body of which too little is stored to tell its cause.
@@ -206,7 +211,7 @@ func (f *Failure) MayDescribe(header string) bool {
 
 // KeepsCount reports whether a header is the application's own count of attempts, which a retry does not reset.
 func (f *Failure) KeepsCount(header string) bool {
-	return f.Convention == failure.Custom && failure.CountsRetries(header)
+	return (f.Convention == failure.Custom || f.Convention == "rabbitmq") && failure.CountsRetries(header)
 }
 
 // ResetBody returns a message's body without what the framework has recorded of the failure there. exact is false,
@@ -253,7 +258,7 @@ func copyFailure(r *failure.Reader, f *failure.Failure) *Failure {
 		Convention: text(f.Convention), Reason: text(f.Reason),
 		Type: text(f.Type), Message: text(f.Message), Stack: text(f.Stack),
 		Queue: text(f.Queue), Exchange: text(f.Exchange), RoutingKey: text(f.RoutingKey),
-		Time: f.Time, Attempts: f.Attempts,
+		Time: f.Time, Attempts: f.Attempts, TimeIsFirst: f.TimeIsFirst,
 		RootType: text(c.Type), RootMessage: text(c.Message), Site: text(c.Site), Cause: text(c.ID),
 		Truncated: r.Truncated(), messageHeader: string(f.MessageHeader),
 	}

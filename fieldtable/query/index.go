@@ -14,7 +14,7 @@ import (
 
 // IndexVersion changes when stored indexes would give other answers than the messages do: with the sections'
 // layout, but also with the failure conventions. Indexes of another version must be built again.
-const IndexVersion = 12
+const IndexVersion = 13
 
 // The sections of a segment's index. They share their names with columns, so each is written like no operand.
 const (
@@ -99,9 +99,9 @@ func (r *columnReader) addIndexed(shared *Scratch, m archive.Message, shape uint
 func failureOperands(s archive.Snapshot, g archive.Segment) []string {
 	operands := []string{
 		"$failure.reason", "$failure.queue", "$failure.type", "$failure.message", "$failure.template", "$publisher",
-		"$failure.cause", "$failure.root_type", "$failure.site",
+		"$failure.cause", "$failure.root_type", "$failure.site", "$time_is_first",
 	}
-	const most = 19
+	const most = 20
 	named := regexp.MustCompile(`(?i)(exception|error|fault)[-_.]?(info\.)?(message|type|details)?$`)
 	seen := map[string]bool{}
 	for _, c := range g.ShapeCounts() {

@@ -102,6 +102,7 @@ func (z *summarizer) finish(section func(name string, data []byte)) {
 	if !z.causes.Overflowed() && !z.truncated {
 		section(sectionCauses, appendEntries(z.causes, func(dst []byte, g *causeSummary) []byte {
 			dst = g.times.append(binary.AppendUvarint(dst, g.Example-z.segment.First()))
+			dst = binary.AppendUvarint(binary.AppendUvarint(dst, g.Retried.Count), g.Retried.MostAttempts)
 			dst = appendBytes(dst, g.Text)
 			dst = appendCount(appendBytes(dst, g.reason), len(g.Publishers))
 			for _, publisher := range slices.Sorted(maps.Keys(g.Publishers)) {
@@ -156,6 +157,7 @@ func (c *causeCounter) addSummary(g archive.Segment) bool {
 	for names := varints(section.bytes()); n > 0 && len(names) > 0; n-- {
 		example := g.First() + section.uint()
 		times := readInstants(&section)
+		retried := Retried{Count: section.uint(), MostAttempts: section.uint()}
 		text := section.bytes()
 		reason := section.bytes()
 		c.failed += times.count
@@ -178,6 +180,7 @@ func (c *causeCounter) addSummary(g archive.Segment) bool {
 		}
 		e.Payload.addText(nil, text)
 		e.Payload.addInstants(&times, c.axis)
+		e.Payload.Retried.add(retried)
 	}
 	return true
 }

@@ -194,7 +194,7 @@ func basic(name string) property {
 
 // optional reports whether a message can lack the property.
 func (p *property) optional() bool {
-	return wire.FlagOf(p.name) != 0 || (p.derived() && p.name != "time") || p.name == "source" || p.name == "queue"
+	return wire.FlagOf(p.name) != 0 || (p.derived() && p.name != "time" && p.name != "time_is_first") || p.name == "source" || p.name == "queue"
 }
 
 // accepts says what is wrong with comparing the property with l.

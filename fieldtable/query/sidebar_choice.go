@@ -19,7 +19,7 @@ type choice struct {
 func (c choice) isAlwaysSet() bool {
 	switch c.operand {
 	case "$exchange", "$routing_key", "$source", "$consumer_tag", "$delivery_tag", "$method", "$redelivered", "$left", "$skipped",
-		"$no_time", "$received", "$seq", "$size", "$header_count":
+		"$no_time", "$time_is_first", "$received", "$seq", "$size", "$header_count":
 		return true
 	}
 	return false

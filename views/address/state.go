@@ -22,7 +22,7 @@ const (
 // The values of a State's Clock, besides none for the time of receipt.
 const (
 	ClockSent = "sent" // the timestamp property, in seconds or milliseconds
-	ClockDied = "died" // the last death
+	ClockDied = "died" // the newest entry of x-death
 	// ClockEvent is the failure, else the publishing, else the arrival.
 	ClockEvent = "event"
 	// ClockReceived asks for the time of receipt where a page would choose another clock.
@@ -30,6 +30,9 @@ const (
 )
 
 func clocks() []string { return []string{ClockSent, ClockDied, ClockEvent, ClockReceived} }
+
+// ShowsFailureTime reports whether the page's time of a dead letter is that of a failure.
+func (s State) ShowsFailureTime() bool { return s.Clock == ClockEvent || s.Clock == ClockDied }
 
 // ClockPath is the operand that the page's time comes from.
 func (s State) ClockPath() string {

@@ -96,25 +96,39 @@ func (c clock) when(g *Group, explained bool) string {
 	if g.TimesOf == query.TimesOfSending && text != steady {
 		text += " (sent)"
 	}
+	if g.Retried.Count > 0 {
+		text += ", " + g.Retried.Attempts()
+	}
 	return text
 }
 
 const steady = "steady"
 
 func (c clock) trend(g *Group, explained bool) string {
+	first := ""
+	if g.Retried.Count > 0 {
+		first = "first "
+	}
+
 	switch since, until := g.hot(); {
 	case !g.HasTimes() && g.Count > 0:
 		return "no time"
 	case !until.IsZero():
-		return c.cellBetween(since, until)
+		return first + c.cellBetween(since, until)
 	case g.New:
 		return "new since " + c.cellAt(since)
 	case !since.IsZero():
 		return "since " + c.cellAt(since)
+	case g.Retried.Count > 0 && (!explained || !g.isSteady()):
+		return first + c.cellBetween(g.First, g.Last)
 	case !explained || g.Ended || g.Count == 1 || g.NoTime.Count > 0:
 		return "last " + c.cellAt(g.Last)
-	case g.Last.Sub(g.First) < shortestSteady || g.Count < fewestSteady:
+	case !g.isSteady():
 		return c.cellBetween(g.First, g.Last)
 	}
 	return steady
+}
+
+func (g *Group) isSteady() bool {
+	return !g.Ended && g.NoTime.Count == 0 && g.Last.Sub(g.First) >= shortestSteady && g.Count >= fewestSteady
 }

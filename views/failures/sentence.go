@@ -7,6 +7,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/kit"
 )
@@ -107,6 +108,8 @@ func lead(p *CausePage, c clock) (s sentence) {
 		say("This failed "+howOften(p.Factor)+" for messages sent at ", c.between(since, until), ".")
 	case p.New && until.IsZero():
 		say("This is new since ", c.at(since), ".")
+	case p.Retried.Count > 0 && (p.New || since.IsZero()):
+		say(plural.Verb(p.Count, "This", "These")+" first failed at ", c.between(p.First, p.Last), ".")
 	case p.New:
 		say("This failed for a while, and has stopped: ", c.between(since, until), ".")
 	case since.IsZero() && c.at(p.First) == c.at(p.Last):
@@ -118,6 +121,7 @@ func lead(p *CausePage, c clock) (s sentence) {
 	default:
 		say("This failed "+howOften(p.Factor)+" for a while: ", c.between(since, until), ".")
 	}
+	s.sayRetried(&p.Group)
 
 	switch v, telling := p.Telling(); {
 	case len(p.Explanations) > 0 && !p.Common:
@@ -130,6 +134,18 @@ func lead(p *CausePage, c clock) (s sentence) {
 		s.say(" No field was found that sets those messages apart from the failures at other times.")
 	}
 	return s
+}
+
+// sayRetried keeps the times before it from passing for the last failures.
+func (s *sentence) sayRetried(g *Group) {
+	who := kit.Num(g.Retried.Count) + " of them"
+	switch g.Retried.Count {
+	case 0:
+		return
+	case g.Count:
+		who = plural.Verb(g.Count, "It", "They")
+	}
+	s.say(" ", who, " failed again (", g.Retried.Attempts(), "), and RabbitMQ does not record when.")
 }
 
 func (s *sentence) sayShare(p *CausePage) {

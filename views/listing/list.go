@@ -88,6 +88,7 @@ type Row struct {
 	Received    time.Time
 	Said        *time.Time // shown instead, zero where the message says none; nil: Received is shown
 	SaysRead    bool       // Said is only the time of reading
+	SaysFirst   bool       // Said is the time of the first of several failures
 	Exchange    []byte
 	RoutingKey  []byte
 	Method      wire.Method // drawn where it is not basic.deliver

@@ -30,6 +30,8 @@ func (in *Opened) headTime() (at time.Time, event string) {
 
 	event = "Sent"
 	switch {
+	case state.ShowsFailureTime() && in.Failure != nil && in.Failure.TimeIsFirst:
+		event = "First failed"
 	case state.Clock == address.ClockDied:
 		event = "Died"
 	case state.Clock == address.ClockEvent && in.Failure != nil && !in.Failure.Time.IsZero():

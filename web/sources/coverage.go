@@ -28,7 +28,7 @@ const (
 
 	// ShortBody is for an answer that needs more of some bodies than is stored or decompressed.
 	ShortBody Shortfall = "truncated"
-	// ShortUntimed is for a time range that leaves out messages because they have no time.
+	// ShortUntimed is for a time range that leaves out messages because they have no time, or only that of their first failure.
 	ShortUntimed Shortfall = "untimed"
 )
 
@@ -55,6 +55,8 @@ type Coverage struct {
 	Refused bool
 	// Unlisted is set if queues may be missing: a search has failed or left some out, or a copy has no twin.
 	Unlisted bool
+	// Untimed explains ShortUntimed.
+	Untimed Untimed
 }
 
 // TimedOut records that the query ended after so many messages.
@@ -66,7 +68,10 @@ func (c *Coverage) TimedOut(searched uint64) {
 func (c Coverage) WithTruncated(messages uint64) Coverage { return c.without(messages, ShortBody) }
 
 // WithUntimed is WithTruncated for the reason ShortUntimed.
-func (c Coverage) WithUntimed(messages uint64) Coverage { return c.without(messages, ShortUntimed) }
+func (c Coverage) WithUntimed(u Untimed) Coverage {
+	c.Untimed = u
+	return c.without(u.Missing(), ShortUntimed)
+}
 
 func (c Coverage) without(messages uint64, why Shortfall) Coverage {
 	if messages > 0 && c.Why == "" {

@@ -120,9 +120,7 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 		return
 	}
 
-	untimed := v.Untimed(ctx, h.query)
-	h.untimed.Included += untimed.Included
-	h.untimed.LeftOut += untimed.LeftOut
+	h.untimed.Add(v.Untimed(ctx, h.query))
 
 	ctx, cancel := context.WithTimeout(ctx, v.Budget())
 	defer cancel()
@@ -197,8 +195,8 @@ func (h *Hinter) AddMessage(m archive.Message) {
 	h.probeTimes(func(probe *query.Filter) bool { return probe.Match(m, dialect, &h.scratch) == query.Yes })
 }
 
-// UntimedLeftOut sums up [Untimed.LeftOut] of the views that were added.
-func (h *Hinter) UntimedLeftOut() uint64 { return h.untimed.LeftOut }
+// Untimed sums up [View.Untimed] of the views that were added.
+func (h *Hinter) Untimed() Untimed { return h.untimed }
 
 // StopShort says that the source has more messages than were added.
 func (h *Hinter) StopShort() { h.evidence.Partial = true }

@@ -53,7 +53,7 @@ type Query struct {
 	Unattended bool
 
 	written string // the filter as the user wrote it
-	// unranged is the filter without a range on $time, and ranged that range. Both are empty if there is none.
+	// unranged is the filter without a range on Clock, and ranged that range. Both are empty if there is none.
 	unranged, ranged string
 	// sinceStart is that range without its end.
 	sinceStart string
@@ -181,10 +181,8 @@ func (t QueryText) Compile() (q Query, err error) {
 		if !t.From.IsZero() || !t.To.IsZero() {
 			q.named = append(q.named, q.Clock)
 		}
-		if t.Clock == "$time" {
-			q.unranged, q.ranged = t.Filter, QueryText{From: t.From, To: t.To, Clock: t.Clock}.filterWithRange()
-			q.sinceStart = QueryText{From: t.From, Clock: t.Clock}.filterWithRange()
-		}
+		q.unranged, q.ranged = t.Filter, QueryText{From: t.From, To: t.To, Clock: t.Clock}.filterWithRange()
+		q.sinceStart = QueryText{From: t.From, Clock: t.Clock}.filterWithRange()
 	}
 	return q, nil
 }

@@ -110,7 +110,11 @@ func (r *Reader) readCustom() string {
 		return Envelope
 	}
 	// A consumer cannot add a header to what it rejects, so without a retry the headers are the publisher's.
-	if !inHeaders || (isRejection(r.failure.Reason) && !r.wasRetried(&headers)) {
+	rejected := isRejection(r.failure.Reason)
+	if !inHeaders || (rejected && !r.wasRetried(&headers)) {
+		if rejected {
+			headers.setAttempts(&r.failure)
+		}
 		return ""
 	}
 
@@ -245,7 +249,11 @@ func (r *Reader) setRecord(c *record) {
 		c.setAddress(&f.RoutingKey, roleKey)
 		f.setTime(at)
 	}
+	c.setAttempts(f)
+}
 
+// setAttempts raises the attempts to the application's own count.
+func (c *record) setAttempts(f *Failure) {
 	counter := c.entries[roleCounter]
 	if n, ok := wholeNumber(counter.text); ok && counter.words.any(wordRetry) {
 		f.setRetries(n)

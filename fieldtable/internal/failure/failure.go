@@ -27,6 +27,9 @@ type Failure struct {
 	Queue, Exchange, RoutingKey []byte
 	Time                        time.Time
 	Attempts                    uint64
+	// TimeIsFirst says that the message has failed again after Time. RabbitMQ raises the count in x-death, but keeps
+	// the time of the first death.
+	TimeIsFirst bool
 	// MessageHeader is the header that a custom failure has its message in.
 	MessageHeader []byte
 
@@ -227,6 +230,7 @@ func setText(field *[]byte, b []byte) {
 
 func (f *Failure) setTime(t time.Time) {
 	if !t.IsZero() {
+		f.TimeIsFirst = f.TimeIsFirst && !f.precedes(t)
 		f.Time = t
 	}
 }

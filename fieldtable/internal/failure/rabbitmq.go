@@ -44,6 +44,7 @@ func (r *Reader) readDeaths(deaths fieldtable.Value) bool {
 	f.Reason, f.Attempts = reason, r.numberOf(values[count])
 	f.Queue, f.Exchange = r.textOf(values[queue]), r.textOf(values[exchange])
 	f.Time = r.timestampOf(values[at])
+	f.TimeIsFirst = f.Attempts > 1 && !f.Time.IsZero()
 	if keys, ok := values[routingKeys].Array(); ok {
 		first, _ := keys.Index(0)
 		f.RoutingKey = r.textOf(first)

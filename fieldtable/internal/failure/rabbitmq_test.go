@@ -28,3 +28,35 @@ func TestRabbitMQ(t *testing.T) {
 	})}.expect(t, "rabbitmq|rejected||||||09:00:00|0")
 	message{deaths: []death{}}.expect(t, "none")
 }
+
+func TestTimeIsFirstUnlessALaterOneIsRecorded(t *testing.T) {
+	thrice := []death{{"rejected", "orders", 3}}
+	for name, tc := range map[string]struct {
+		message
+		want bool
+	}{
+		"one rejection":             {message{deaths: []death{{"rejected", "orders", 1}}}, false},
+		"three":                     {message{deaths: thrice}, true},
+		"only the delay is counted": {message{deaths: []death{{"expired", "orders.retry", 3}, {"rejected", "orders", 1}}}, false},
+		"Celery's own retries":      {message{deaths: []death{{"rejected", "orders", 1}}, headers: []string{"task", "a", "lang", "py", "retries", "3"}}, false},
+		"a framework without time":  {message{deaths: thrice, headers: []string{"x-exception-message", "no"}}, true},
+		"a later time":              {message{deaths: thrice, headers: []string{"x-error", "timeout", "x-failed-at", "2026-12-01T09:05:00Z"}}, false},
+		"the same time":             {message{deaths: thrice, headers: []string{"MT-Reason", "fault", "MT-Fault-Timestamp", "2026-12-01T09:00:00Z"}}, true},
+		"a failure after delays":    {message{deaths: []death{{"expired", "orders.retry", 3}}, headers: []string{"x-exception-message", "no"}}, false},
+	} {
+		if f, _ := tc.reader(t).Failure(); f.TimeIsFirst != tc.want {
+			t.Errorf("%s: TimeIsFirst is %t, want %t", name, f.TimeIsFirst, tc.want)
+		}
+	}
+}
+
+func TestARejectionCountsTheApplicationsRetries(t *testing.T) {
+	rejected := []death{{"rejected", "orders", 1}}
+	const recorded = "rabbitmq|rejected|orders|shop|placed|||09:00:00|"
+
+	message{deaths: rejected, headers: []string{"x-retry-count", "3"}}.expect(t, recorded+"4")
+	message{deaths: rejected, headers: []string{"attempts", "3"}}.expect(t, recorded+"3")
+	message{deaths: rejected, headers: []string{"max-retries", "3"}}.expect(t, recorded+"1")
+	message{deaths: rejected, headers: []string{"x-delivery-count", "3"}}.expect(t, recorded+"1")
+	message{headers: []string{"x-retry-count", "3"}}.expect(t, "none")
+}

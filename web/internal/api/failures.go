@@ -45,6 +45,8 @@ type failureGroup struct {
 	InCommon     []commonValue      `json:"in_common" doc:"the first three most frequent values; before them, without explanations, what stands out in bodies"`
 	Others       *uint64            `json:"other_failures" doc:"the matching failures of other causes; null if they were not counted"`
 	TimesOf      *string            `json:"times_of" doc:"what first, last, since and until are times of: failure, sending or both; null if none is recorded"`
+	TimeIsFirst  uint64             `json:"time_is_first" doc:"how many have failed again after their time, so that last may be too early"`
+	MostAttempts uint64             `json:"most_attempts" doc:"the highest number of attempts among those; else 0"`
 }
 
 type groupExplanation struct {
@@ -115,6 +117,7 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			Since:      instant(g.Since), Until: instant(g.Until), New: g.New,
 			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon(), newCommonValue),
 			Others: g.Shared.CountedOthers(), TimesOf: nullIfEmpty(g.TimesOf.String()),
+			TimeIsFirst: g.Retried.Count, MostAttempts: g.Retried.MostAttempts,
 		}
 	})
 	if found.Undecided > 0 || req.Query.GroupsByBodyField() {

@@ -103,7 +103,7 @@ func (l *Layout) addSortKey() {
 func (l *Layout) needsColumn(path string) bool { return mayBeColumn(path) && l.ChosenIndex(path) < 0 }
 
 func mayBeColumn(path string) bool {
-	shown := []string{"", bodyPath, "$received", "$time", "$source", "$headers", "$failure.cause", "$left", "$no_time"}
+	shown := []string{"", bodyPath, "$received", "$time", "$source", "$headers", "$failure.cause", "$left", "$no_time", "$time_is_first"}
 	return len(path) <= maxPathBytes && !slices.Contains(shown, path)
 }
 

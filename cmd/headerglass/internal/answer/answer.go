@@ -65,8 +65,8 @@ type Answer struct {
 	remoteHint string          // an explorer's
 	toldHints  []string        // the keys of those that NewHints has returned
 
-	hideRemoteHint bool   // it could quote a redacted value
-	remoteUntimed  uint64 // an explorer's sources.Untimed.LeftOut
+	hideRemoteHint bool // it could quote a redacted value
+	remoteUntimed  sources.Untimed
 }
 
 // ErrEnough ends reading once Rows messages are listed. The answer is complete.

@@ -97,9 +97,10 @@ func breakLine(text string, width int) (first, rest string) {
 // queue is what tells two groups of one cause apart.
 func detailLine(g *sources.FailureGroup, place string, width int) string {
 	id := printable(g.ID)
-	line := joinKnown(detailGap, id, printable(place), period(g))
+	when := joinKnown(detailGap, period(g), g.Retried.Attempts())
+	line := joinKnown(detailGap, id, printable(place), when)
 	if uniseg.StringWidth(line) > width && place != "" {
-		line = joinKnown(detailGap, id, printable(g.Queue), period(g))
+		line = joinKnown(detailGap, id, printable(g.Queue), when)
 	}
 
 	if width <= len(id) {
@@ -123,6 +124,8 @@ func period(g *sources.FailureGroup) string {
 		return "new since " + at(g.First)
 	case !g.Since.IsZero():
 		return rise(g, at)
+	case g.Retried.Count > 0:
+		return "first " + at(g.First)
 	}
 	return "last " + at(g.Last)
 }

@@ -69,6 +69,7 @@ func newCounter(capacity int) *counter {
 type spilledCount struct {
 	Count                 uint64
 	First, Last           int64
+	Retried               query.Retried
 	KeyBytes, ReasonBytes uint64
 }
 
@@ -82,7 +83,9 @@ func (c *counter) add(messages counted, fields ...string) error {
 		e.Payload.add(messages)
 		return nil
 	}
-	record := spilledCount{messages.Count, messages.First.Unix(), messages.Last.Unix(), uint64(len(c.key)), uint64(len(messages.reason))}
+	record := spilledCount{
+		messages.Count, messages.First.Unix(), messages.Last.Unix(), messages.Retried, uint64(len(c.key)), uint64(len(messages.reason)),
+	}
 	c.key = append(c.key, messages.reason...)
 	if err := binary.Write(c.spilled, binary.LittleEndian, &record); err != nil {
 		return err
@@ -136,7 +139,7 @@ func (c *counter) recount(spool io.Reader) error {
 			return err
 		}
 		if e := c.table.Add(c.key[:record.KeyBytes], record.Count); e != nil {
-			messages := query.Timeline{Count: record.Count, First: time.Unix(record.First, 0), Last: time.Unix(record.Last, 0)}
+			messages := query.Timeline{Count: record.Count, First: time.Unix(record.First, 0), Last: time.Unix(record.Last, 0), Retried: record.Retried}
 			e.Payload.add(counted{Timeline: messages, reason: string(c.key[record.KeyBytes:])})
 		}
 	}

@@ -40,7 +40,7 @@ func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
 	}
 	for i := 0; i < len(found.Groups) && err == nil; i++ {
 		g := &found.Groups[i]
-		messages := query.Timeline{Count: g.Count, First: g.First, Last: g.Last}
+		messages := query.Timeline{Count: g.Count, First: g.First, Last: g.Last, Retried: g.Retried}
 		err = a.counts.add(counted{Timeline: messages, reason: g.Reason, text: &sharedText{g.Template, g.Text}},
 			g.ID, g.Queue, g.Type, g.Template, g.Site, g.Task, g.Condition, g.Value, g.ValueType, strconv.FormatBool(g.HasValue))
 	}
@@ -81,7 +81,7 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 	if a.By != nil {
 		names = []string{"count", "value", "value_type", "first", "last", "filter"}
 	}
-	names = append(names, "since", "until", "new", "explanations", "in_common", "other_failures", "times_of")
+	names = append(names, "since", "until", "new", "explanations", "in_common", "other_failures", "times_of", "time_is_first", "most_attempts")
 	for _, g := range a.groups {
 		row := []cell{
 			number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
@@ -94,7 +94,8 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 		}
 		isNew := strconv.FormatBool(g.New)
 		rows = append(rows, append(row, optionalMoment(g.Since), optionalMoment(g.Until), cell{text: isNew, json: isNew},
-			explanations(g.Explanations), inCommon(g.InCommon()), optionalNumber(g.Shared.CountedOthers()), optional(g.TimesOf.String())))
+			explanations(g.Explanations), inCommon(g.InCommon()), optionalNumber(g.Shared.CountedOthers()), optional(g.TimesOf.String()),
+			number(g.Retried.Count), number(g.Retried.MostAttempts)))
 	}
 	return names, rows
 }
@@ -165,6 +166,8 @@ type remoteGroup struct {
 	InCommon                                 []remoteExplanation `json:"in_common"`
 	Others                                   uint64              `json:"other_failures"`
 	TimesOf                                  string              `json:"times_of"`
+	TimeIsFirst                              uint64              `json:"time_is_first"`
+	MostAttempts                             uint64              `json:"most_attempts"`
 }
 
 type remoteExplanation struct {
@@ -205,8 +208,9 @@ func (g *remoteGroup) local(byValue bool) sources.FailureGroup {
 		Explanations: convert(g.Explanations), Oddities: convert(g.InCommon),
 	}
 	insight.Shared = shared
+	retried := query.Retried{Count: g.TimeIsFirst, MostAttempts: g.MostAttempts}
 	return sources.FailureGroup{
-		Cause: cause, Text: string(g.Text), Timeline: query.Timeline{Count: g.Count, First: g.First, Last: g.Last},
+		Cause: cause, Text: string(g.Text), Timeline: query.Timeline{Count: g.Count, First: g.First, Last: g.Last, Retried: retried},
 		Insight: insight,
 	}
 }

@@ -16,10 +16,10 @@ func (a *Answer) hasEnough() bool { return a.Rows > 0 && a.listed == a.Rows && l
 func (a *Answer) Narrowed(covered sources.Coverage) sources.Coverage {
 	untimed := a.remoteUntimed
 	if a.hinter != nil {
-		untimed += a.hinter.UntimedLeftOut()
+		untimed.Add(a.hinter.Untimed())
 	}
 	if a.hasEnough() {
-		untimed = 0
+		untimed = sources.Untimed{}
 	}
 	return covered.WithTruncated(a.Truncated).WithUntimed(untimed)
 }

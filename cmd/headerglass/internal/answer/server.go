@@ -67,11 +67,11 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		return s.withLimited(ctx, a, covered)
 	}
 	var got struct {
+		remoteUntimed
 		Count, Undecided, Other uint64
 		Matched, Unreadable     uint64
 		Hint                    string
 		Truncated, Unrecorded   uint64
-		Untimed                 uint64
 		Bounded, Explained      bool
 		Values                  []remoteValue
 		Groups                  []remoteGroup
@@ -93,7 +93,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	}
 	a.Matched = cmp.Or(got.Count, got.Matched)
 	a.remoteHint = got.Hint
-	a.remoteUntimed = got.Untimed
+	a.remoteUntimed = got.local()
 	a.Undecided = got.Undecided - got.Unreadable
 	a.Unreadable = got.Unreadable
 	a.Truncated = got.Truncated
@@ -143,11 +143,21 @@ type remoteValue struct {
 	Count uint64
 }
 
+// remoteUntimed is what an explorer says of the messages that a time range cannot decide.
+type remoteUntimed struct {
+	Untimed       uint64
+	FailedEarlier uint64 `json:"failed_earlier"`
+}
+
+func (u remoteUntimed) local() sources.Untimed {
+	return sources.Untimed{LeftOut: u.Untimed - min(u.Untimed, u.FailedEarlier), FailedEarlier: u.FailedEarlier}
+}
+
 // remotePage is the header Headerglass-Page.
 type remotePage struct {
+	remoteUntimed
 	Next, End  string
 	Hint       string
-	Untimed    uint64
 	Evicted    uint64
 	Damaged    uint64
 	Unreadable uint64
@@ -212,7 +222,9 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 	if json.Unmarshal([]byte(resp.Header.Get("Headerglass-Page")), &page) != nil {
 		return page, s.notAnExplorer()
 	}
-	a.remoteUntimed = max(a.remoteUntimed, page.Untimed)
+	if page.Untimed > a.remoteUntimed.Missing() {
+		a.remoteUntimed = page.local()
+	}
 	if a.listed == 0 { // a later page without matches would explain an empty answer
 		a.remoteHint = page.Hint
 	}
