@@ -26,6 +26,7 @@ const state = perList(() => ({
   /** @type {Document | null} fetched, and not yet shown as it is */
   newer: null,
   waits: false,
+  error: "", // of the latest answer, if that was not this page
   restUntil: 0,
   heardAt: Date.now(),
   fetchedAt: Date.now(),
@@ -56,7 +57,8 @@ async function fetchPage() {
     const page = new DOMParser().parseFromString(text, "text/html");
     const next = page.getElementById("behind");
     if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) location.reload(); // not a proxy's 404: the queue is closed
-    if (answer.ok && next) {
+    state.error = next ? "" : (page.querySelector(".problem h1 + p")?.textContent ?? `The server answers with status ${answer.status}.`);
+    if (next) { // also with an error, which the page then has in place of its counts
       state.newer = page;
       state.url = next.dataset.url ?? "";
       state.fetched = "completes" in next.dataset ? "" : next.dataset.version; // which may be too brief to be announced
@@ -101,7 +103,7 @@ function tick() {
 
   if (!outdated && !state.waits && !lost) state.trueAt = now;
   if (!hasRowFeed()) report("feed", lost ? `No updates since ${moment(new Date(state.trueAt))}.` : "");
-  const why = state.waits ? "Paused under the pointer." : "Updating…";
+  const why = state.waits ? "Paused under the pointer." : state.error || "Updating…";
   const words = `As of ${moment(new Date(state.trueAt))}. ${why}`;
   note.hidden = now - state.trueAt < graceMs || isLost();
   if (!note.hidden && note.textContent !== words) note.textContent = words;

@@ -79,26 +79,31 @@ func (s *Server) askLeftOut(ctx context.Context) (left listing.LeftOut) {
 	return left
 }
 
-// waitingUnopened returns the queues with waiting messages that have no source.
-func (s *Server) waitingUnopened(ctx context.Context, list func(context.Context) *queueListing) ([]source.DeadLetterQueue, error) {
+// withoutSource returns the queues that have messages and no source: those with waiting messages, and the others.
+func (s *Server) withoutSource(
+	ctx context.Context, list func(context.Context) *queueListing,
+) (waiting, unreadable []source.DeadLetterQueue, err error) {
 	if err := s.whyNoManagement(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	listed := list(ctx)
 	if listed.err != nil && len(listed.Others) == 0 { // with queues, only their routing is unknown
-		return nil, listed.err
+		return nil, nil, listed.err
 	}
-	return slices.DeleteFunc(listed.Waiting(), func(q source.DeadLetterQueue) bool {
-		return s.cfg.Overview.SourceOf(q.VHost, q.Name) != ""
-	}), nil
+
+	isOpen := func(q source.DeadLetterQueue) bool { return s.cfg.Overview.SourceOf(q.VHost, q.Name) != "" }
+	return slices.DeleteFunc(listed.Waiting(), isOpen), slices.DeleteFunc(listed.Unreadable(), isOpen), nil
 }
 
 func (s *Server) unopened(ctx context.Context, list func(context.Context) *queueListing, checkEach bool) (source.Unopened, error) {
-	waiting, err := s.waitingUnopened(ctx, list)
-	if err != nil || len(waiting) == 0 || s.cfg.Pick == nil {
-		return source.Unopened{Closed: len(waiting)}, err
+	waiting, unreadable, err := s.withoutSource(ctx, list)
+	found := source.Unopened{Closed: len(waiting)}
+	if err == nil && len(waiting) > 0 && s.cfg.Pick != nil {
+		found, err = s.cfg.Overview.Unopened(ctx, waiting, checkEach)
 	}
-	return s.cfg.Overview.Unopened(ctx, waiting, checkEach)
+
+	found.Unreadable = unreadable
+	return found, err
 }
 
 // serveUnopened offers the queues that a search has left out.
@@ -178,7 +183,7 @@ func (s *Server) readOnce(ctx context.Context, chosen []string) error {
 	if len(chosen) == 0 {
 		return errors.New("choose at least one queue")
 	}
-	waiting, err := s.waitingUnopened(ctx, s.freshListing)
+	waiting, _, err := s.withoutSource(ctx, s.freshListing)
 	if err != nil {
 		return err
 	}

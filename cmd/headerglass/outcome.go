@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -79,6 +80,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		why = "another client holds the rest unacked"
 	case covered.Why == sources.ShortDelayed:
 		why = "the queue hides messages until their delayed retry is due"
+	case covered.Why == sources.ShortHidden:
+		why = "the queue keeps " + cmp.Or(covered.Hidden.String(), "the rest") + ", which no client can read now"
 	case why == "" && covered.Why == sources.ShortMemory:
 		why = "the history has dropped its oldest messages"
 	case why == "":

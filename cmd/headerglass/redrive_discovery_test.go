@@ -150,7 +150,11 @@ func nineQueuesOnOneFanout(a *actingOn) {
 	a.untilWaiting(a.t, "s3DLQ", 4)
 	a.untilWaiting(a.t, "audit", 4)
 
-	a.countsDeadLetters(exitOK, 4, `"audit" receives only twins`)
+	if a.node.AtLeast(4, 3) { // where reading it is free
+		a.countsDeadLetters(exitOK, 4, `4 messages of queue "audit" are skipped`)
+	} else {
+		a.countsDeadLetters(exitOK, 4, `"audit" receives only twins`)
+	}
 	for range 2 {
 		a.act(exitOK, "redrive", "--dead-letters|--all")
 	}

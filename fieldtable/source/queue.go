@@ -12,6 +12,8 @@ type Queue struct {
 	// Ready and Unacknowledged count messages, In and Out those published and delivered a second.
 	Ready, Unacknowledged int64
 	In, Out               float64
+	// Hidden is in neither count.
+	Hidden Hidden
 	// Taken is how many messages a second leave by an ack, or by a delivery that needs none. Unlike Out, it has none
 	// that are requeued.
 	Taken     float64
@@ -31,11 +33,13 @@ type Queue struct {
 	DeliveryLimit int64
 	Limited       bool
 	AutoDelete    bool
-	// Delays is set for a delay queue: one with a message TTL, a dead-letter exchange and no known
-	// consumer.
+	// Delays is set for a queue with a message TTL, a dead-letter exchange and no known consumer. Holding its messages
+	// would keep them from expiring.
 	Delays bool
 	// Delay is that TTL.
 	Delay time.Duration
+	// PassesOn is set if its role is to delay messages for other queues, so that it needs no consumer.
+	PassesOn bool
 	// HoldsDeadLetters is set if its name or its wiring says that failures come to rest in it.
 	HoldsDeadLetters bool
 	// Obstacle is what the preflight check says to the listed facts. Only DeadLetters has it.
@@ -51,7 +55,7 @@ func (q Queue) Counts() bool { return q.Type == "quorum" || q.Limited }
 // LacksWorker reports whether messages wait for an application, and none is there. Dead letters, delayed messages
 // and those of a stream wait for nobody.
 func (q Queue) LacksWorker() bool {
-	atRest := q.HoldsDeadLetters || q.Delays || q.Type == "stream"
+	atRest := q.HoldsDeadLetters || q.PassesOn || q.Type == "stream"
 	return q.Ready > 0 && q.Consumers == 0 && !q.ConsumersUnknown && !q.Polled && !atRest
 }
 

@@ -107,7 +107,9 @@ type Status struct {
 	// DelayedRetry is set if the peeked queue is known to hide messages until their retry is due. Depth
 	// does not include those.
 	DelayedRetry bool
-	Scan         Scan
+	// Hidden is not in Depth either.
+	Hidden Hidden
+	Scan   Scan
 	// Left is how many stored messages the last complete peek no longer found in the queue.
 	Left uint64
 	// Behind is set until a stream has been read to its end for the first time.
@@ -157,6 +159,8 @@ type Status struct {
 	Lake    *Lake    // what is written for others to read; nil: nothing is
 	History *History // what is on disk; nil: nothing is kept there
 	Kept    Kept     // what is in memory
+	// DeadEnds are sentences about dead letters that reach no queue. Only a queue without stored messages has them.
+	DeadEnds []string
 	// PublishCommand is an exact command that publishes one test message here; empty: none is
 	// known.
 	PublishCommand string

@@ -9,11 +9,13 @@ import (
 type Unopened struct {
 	// Free can be read without consent, and Asking cannot. The user may open each of them.
 	Free, Asking []DeadLetterQueue
+	// Unreadable have only messages that no read can get: a client holds them, or the queue hides them.
+	Unreadable []DeadLetterQueue
 	// Closed counts those that the user may not open, and Unchecked those beyond the ones that were looked into.
 	Closed, Unchecked int
 }
 
-// Count is how many there are in all.
+// Count is how many there are with waiting messages.
 func (u Unopened) Count() int { return len(u.Free) + len(u.Asking) + u.Closed + u.Unchecked }
 
 // Obstacle says why a queue is not read without consent. The zero value says that it is.
@@ -23,17 +25,28 @@ type Obstacle struct {
 }
 
 // Waiting returns the queues in which messages wait, or may: the dead-letter queues first, and then the fullest.
-func (d DeadLetters) Waiting() []DeadLetterQueue {
-	waits := func(q Queue) bool { return q.Ready > 0 || q.DepthUnknown }
+func (d DeadLetters) Waiting() []DeadLetterQueue { return d.those(Queue.waits) }
 
+// Unreadable returns the other queues that have messages, in the same order.
+func (d DeadLetters) Unreadable() []DeadLetterQueue {
+	return d.those(func(q Queue) bool {
+		return !q.waits() && q.Type != "stream" && (q.Unacknowledged > 0 || q.Hidden.Count() > 0)
+	})
+}
+
+func (q Queue) waits() bool { return q.Ready > 0 || q.DepthUnknown }
+
+func (d DeadLetters) those(wanted func(Queue) bool) []DeadLetterQueue {
 	var others []DeadLetterQueue
 	for _, q := range d.Rest {
-		if waits(q.Queue) {
+		if wanted(q.Queue) {
 			others = append(others, DeadLetterQueue{Queue: q.Queue, VHost: q.VHost})
 		}
 	}
-	slices.SortStableFunc(others, func(a, b DeadLetterQueue) int { return cmp.Compare(b.Ready, a.Ready) })
+	slices.SortStableFunc(others, func(a, b DeadLetterQueue) int {
+		return cmp.Or(cmp.Compare(b.Ready, a.Ready), cmp.Compare(b.Depth(), a.Depth()))
+	})
 
-	failed := slices.DeleteFunc(slices.Clone(d.Queues), func(q DeadLetterQueue) bool { return !waits(q.Queue) })
+	failed := slices.DeleteFunc(slices.Clone(d.Queues), func(q DeadLetterQueue) bool { return !wanted(q.Queue) })
 	return append(failed, others...)
 }

@@ -7,6 +7,7 @@ type Unseen struct {
 	Queued, Depth uint64
 	// HeldElsewhere counts the messages that other clients hold unacked, and that are not stored.
 	HeldElsewhere uint64
+	Hidden        Hidden
 	Evicted       uint64
 	// Disconnections counts the times in which a copy could not receive.
 	Disconnections int
@@ -46,6 +47,7 @@ func (s Status) Unseen() Unseen {
 	u := Unseen{
 		Queued:         s.Unread,
 		HeldElsewhere:  s.HeldElsewhere,
+		Hidden:         s.Hidden,
 		TakenMeanwhile: s.TakenMeanwhile,
 		Evicted:        s.Kept.Evicted,
 		Disconnections: len(s.Gaps),
@@ -89,6 +91,7 @@ func (u *Unseen) Add(other Unseen) {
 	u.Queued += other.Queued
 	u.Depth += other.Depth
 	u.HeldElsewhere += other.HeldElsewhere
+	u.Hidden.Add(other.Hidden)
 	u.Evicted += other.Evicted
 	u.Disconnections += other.Disconnections
 	u.Change.Add(other.Change)

@@ -34,6 +34,21 @@ func (l *LeftOut) StillReading() bool {
 // lacksQueues is false for nil.
 func (l *LeftOut) lacksQueues() bool { return l != nil && (l.Unknown || l.Count() > 0) }
 
+// lacksMessages is false for nil.
+func (l *LeftOut) lacksMessages() bool { return l.lacksQueues() || (l != nil && len(l.Unreadable) > 0) }
+
+// whyUnreadable says in a few words why none of a queue's messages can be read.
+func whyUnreadable(q source.DeadLetterQueue) string {
+	var parts []string
+	if q.Unacknowledged > 0 {
+		parts = append(parts, kit.Num(q.Unacknowledged)+" held unacked")
+	}
+	if hidden := q.Hidden.Count(); hidden > 0 {
+		parts = append(parts, kit.Num(hidden)+" hidden by the queue")
+	}
+	return strings.Join(parts, ", ")
+}
+
 func (l *LeftOut) offersChoice() bool {
 	return l.Picks && (l.Unknown || len(l.Free) > 0 || len(l.Asking) > mostNamed)
 }
@@ -71,7 +86,8 @@ func (l *LeftOut) ofThem(n int, atLeast bool) string {
 
 // label tells apart queues of one name in several virtual hosts.
 func (l *LeftOut) label(q source.DeadLetterQueue) string {
-	if slices.ContainsFunc(l.Asking, func(other source.DeadLetterQueue) bool { return other.Name == q.Name && other.VHost != q.VHost }) {
+	namesake := func(other source.DeadLetterQueue) bool { return other.Name == q.Name && other.VHost != q.VHost }
+	if slices.ContainsFunc(l.Asking, namesake) || slices.ContainsFunc(l.Unreadable, namesake) {
 		return q.Name + " in " + q.VHost
 	}
 	return q.Name
@@ -94,6 +110,7 @@ func (s Source) lack() string {
 	add(u.Queued, "not read")
 	add(u.Change.Added, "arrived since")
 	add(u.HeldElsewhere, "held by another client")
+	add(u.Hidden.Count(), "hidden by the queue")
 	add(u.Evicted, "evicted")
 	if u.TakenMeanwhile {
 		parts = append(parts, "some left during the read")

@@ -2,7 +2,6 @@ package queues
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -194,22 +193,14 @@ func (l *lists) hasDepths() bool {
 }
 
 // warnings names each queue that loses its dead letters, in one sentence for each dead-letter exchange.
-func (l *lists) warnings() (sentences []string) {
-	byExchange := map[string][]string{}
+func (l *lists) warnings() []string {
+	ends := source.DeadEnds{}
 	for _, q := range l.All.Dropping {
 		if l.matches(q.VHost, q.Name) {
-			byExchange[q.DeadLetterExchange] = append(byExchange[q.DeadLetterExchange], q.Name+l.inVHost(q.VHost))
+			ends.Add(q.DeadLetterExchange, q.Name+l.inVHost(q.VHost))
 		}
 	}
-
-	for _, exchange := range slices.Sorted(maps.Keys(byExchange)) {
-		why := "the exchange " + exchange + " does not exist, or has no binding for them"
-		if exchange == "" {
-			why = "they go to the default exchange, and no queue is named like their routing key"
-		}
-		sentences = append(sentences, "The dead letters of "+strings.Join(byExchange[exchange], ", ")+" reach no queue: "+why+".")
-	}
-	return sentences
+	return ends.Sentences()
 }
 
 // inVHost follows a queue's name where that alone is ambiguous.

@@ -79,8 +79,10 @@ func (r *Row) user() string {
 		return ""
 	case r.Polled:
 		return "polled"
-	case r.Delays:
+	case r.PassesOn && r.Delays:
 		return "delays by " + hold(r.Delay)
+	case r.PassesOn:
+		return "delays by each message's expiration"
 	case r.Depth() == 0:
 		return ""
 	case r.ConsumersUnknown:
@@ -96,10 +98,14 @@ func (r *Row) stuck() bool {
 }
 
 func (r *Row) use() string {
-	if r.Unacknowledged == 0 {
-		return r.user()
+	parts := []string{r.user()}
+	if r.Unacknowledged > 0 {
+		parts = append(parts, kit.Num(r.Unacknowledged)+" unacked")
 	}
-	return joined(r.user(), kit.Num(r.Unacknowledged)+" unacked")
+	if hidden := r.Hidden.Count(); hidden > 0 {
+		parts = append(parts, kit.Num(hidden)+" more hidden by the queue")
+	}
+	return joined(parts...)
 }
 
 // outRate is not known where it would mislead.

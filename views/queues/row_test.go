@@ -33,16 +33,19 @@ func TestOnlyAMissingWorkerIsAWarning(t *testing.T) {
 		source, use string
 		warns       bool
 	}{
-		"stuck":          {source.Queue{Ready: 5}, "", "no consumer", true},
-		"stuck and open": {source.Queue{Ready: 5}, "q", "no consumer", true},
-		"empty":          {source.Queue{}, "", "", false},
-		"worked on":      {source.Queue{Ready: 5, Consumers: 2, Unacknowledged: 500}, "", "2 consumers · 500 unacked", false},
-		"polled":         {source.Queue{Ready: 5, Polled: true}, "", "polled", false},
-		"a long job":     {source.Queue{Ready: 5, Unacknowledged: 1}, "", "no consumer · 1 unacked", false},
-		"dead letters":   {source.Queue{Ready: 5, HoldsDeadLetters: true}, "", "", false},
-		"a delay queue":  {source.Queue{Ready: 5, Delays: true, Delay: 30 * time.Second}, "", "delays by 30 seconds", false},
-		"a stream":       {source.Queue{Ready: 5, Type: "stream"}, "", "", false},
-		"no statistics":  {source.Queue{Ready: 5, ConsumersUnknown: true}, "", "consumers unknown", false},
+		"stuck":           {source.Queue{Ready: 5}, "", "no consumer", true},
+		"stuck and open":  {source.Queue{Ready: 5}, "q", "no consumer", true},
+		"empty":           {source.Queue{}, "", "", false},
+		"worked on":       {source.Queue{Ready: 5, Consumers: 2, Unacknowledged: 500}, "", "2 consumers · 500 unacked", false},
+		"polled":          {source.Queue{Ready: 5, Polled: true}, "", "polled", false},
+		"a long job":      {source.Queue{Ready: 5, Unacknowledged: 1}, "", "no consumer · 1 unacked", false},
+		"dead letters":    {source.Queue{Ready: 5, HoldsDeadLetters: true}, "", "", false},
+		"a delay queue":   {source.Queue{Ready: 5, PassesOn: true, Delays: true, Delay: 30 * time.Second}, "", "delays by 30 seconds", false},
+		"a retry queue":   {source.Queue{Ready: 5, PassesOn: true}, "", "delays by each message's expiration", false},
+		"jobs with a TTL": {source.Queue{Ready: 5, Delays: true, Delay: 24 * time.Hour}, "", "no consumer", true},
+		"hidden messages": {source.Queue{Hidden: source.Hidden{Delayed: 2}}, "", "2 more hidden by the queue", false},
+		"a stream":        {source.Queue{Ready: 5, Type: "stream"}, "", "", false},
+		"no statistics":   {source.Queue{Ready: 5, ConsumersUnknown: true}, "", "consumers unknown", false},
 	} {
 		row := Row{DeadLetterQueue: source.DeadLetterQueue{Queue: c.queue}, Source: c.source}
 		if row.use() != c.use || row.stuck() != c.warns {

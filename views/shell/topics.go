@@ -54,7 +54,7 @@ func coverageTopic(s source.Status) string {
 	if s.Unread == 0 && s.Unseen().Unlisted {
 		return "sources#patterns"
 	}
-	if s.Unread == 0 && (s.HeldElsewhere > 0 || s.TakenMeanwhile) {
+	if s.Unread == 0 && (s.HeldElsewhere > 0 || s.TakenMeanwhile || s.Hidden.Count() > 0) {
 		return "reading-queues#messages-that-other-clients-hold"
 	}
 	return "reading-queues#the-whole-queue"

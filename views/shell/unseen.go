@@ -37,6 +37,7 @@ func CoverageWords(s source.Status) string {
 		onlyIf(u.TakenMeanwhile, "Another client took messages during the last read, or they expired. They may not have been searched."),
 		onlyIf(u.Shared && !u.Sampled, "Messages that other consumers hold were not searched."),
 		onlyIf(u.Delayed, "Messages that wait for a delayed retry were not searched."),
+		HiddenSentence(u.Hidden),
 		onlyIf(u.Unlisted, "Not every queue was searched."),
 	), " ")
 }
@@ -56,6 +57,11 @@ func queuedSentence(u source.Unseen) string {
 
 func heldSentence(n uint64) string {
 	return kit.Plural(n, "message") + " that another client holds unacked" + notSearched(n)
+}
+
+// HiddenSentence is empty if the queue hides no message.
+func HiddenSentence(h source.Hidden) string {
+	return onlyIf(h.Count() > 0, "The queue also keeps "+h.String()+". No client can read "+plural.Verb(h.Count(), "it", "them")+" now.")
 }
 
 func notSearched(n uint64) string { return " " + plural.Verb(n, "was", "were") + " not searched." }

@@ -324,6 +324,8 @@ func (q *queueRun) partialRead(s source.Status) string {
 		return ""
 	case c.Shared:
 		return fmt.Sprintf("The queue has other consumers, or another action holds it, so only %d of its messages were read.", c.Searched)
+	case c.Why == sources.ShortHidden:
+		return fmt.Sprintf("The queue keeps %s, so only %d of its messages were read.", s.Hidden, c.Searched)
 	case c.Why == sources.ShortDelayed:
 		return fmt.Sprintf("The queue hides messages that wait for a retry, so it may have more than the %d that were read.", c.Searched)
 	case c.TakenMeanwhile:

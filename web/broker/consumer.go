@@ -351,7 +351,7 @@ func (c *Consumer) Reset() {
 // Status is cheap and safe for concurrent use.
 func (c *Consumer) Status() source.Status {
 	if c.follower != nil {
-		return c.withLeftovers(c.follower.status())
+		return c.withDeadEnds(c.withLeftovers(c.follower.status()))
 	}
 	return c.withLeftovers(c.status.snapshot())
 }

@@ -50,6 +50,7 @@ func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(qu
 		return failed
 	}
 
+	c.status.hidden(listed.Hidden())
 	s := statisticsOf(listed)
 	s.Asked, s.Queue = failed.Asked, failed.Queue
 	if s.Collected && s.Published+s.FirstDelivered+s.Gets == 0 {

@@ -51,6 +51,7 @@ func (s *session) observe(ctx context.Context) {
 	var idle idle
 	var tail unreadTail
 	var empty emptyQueue
+	hidden := hiddenWatch{askedAt: start}
 	end := newHoldEnd(s)
 	defer end.flushing.Wait()
 	var stream catchUp
@@ -90,6 +91,8 @@ func (s *session) observe(ctx context.Context) {
 			if s.c.cfg.Mode == source.Peek && !s.browses() {
 				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
 					next = time.After(soon)
+				} else {
+					hidden.observe(ctx, s)
 				}
 			} else if stream.observe(s, q.Messages) {
 				next = time.After(whileReading)

@@ -208,6 +208,9 @@ func (s *session) gatherQueue() *Error {
 	q.Complete(s.broker())
 	s.recallDelay()
 	c.status.facts(*q)
+	if listed := s.managed.Queue; listed != nil && c.cfg.Mode == source.Peek {
+		c.status.hidden(listed.Hidden())
+	}
 	return c.wrongType(q.Type)
 }
 

@@ -138,6 +138,7 @@ func (l *Lister) addTotals(ctx context.Context, p *queuePage, all bool, query ur
 		q := &p.Items[i]
 		if total := byName[[2]string{q.VHost, q.Name}]; total != nil && total.Ready != nil && (all || q.Ready == nil) {
 			q.Ready, q.Unacknowledged = total.Ready, total.Unacknowledged
+			q.Totals = total.Totals
 		}
 	}
 }
@@ -176,4 +177,4 @@ const queueColumns = "name,type,state,exclusive,auto_delete,policy,consumers,mes
 	"arguments,effective_policy_definition,message_stats.publish_details.rate,message_stats.deliver_get_details.rate," +
 	"message_stats.ack_details.rate,message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate," +
 	"message_stats.get_details.rate,message_stats.get_empty_details.rate,message_stats.get,message_stats.get_no_ack," +
-	"head_message_timestamp"
+	"head_message_timestamp,messages"

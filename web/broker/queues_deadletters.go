@@ -36,9 +36,7 @@ func (l *Lister) addDeadLetterQueues(ctx context.Context, list *source.Queues, f
 	}
 
 	wired := l.wiring(ctx, l.vhost, management.Listing{})
-	for i := range list.List {
-		list.List[i].HoldsDeadLetters = wired.HoldsDeadLetters(list.List[i])
-	}
+	wired.SetRoles(list.List)
 	for i := len(list.List) - 1; len(list.List) > MostQueues; i-- {
 		if !list.List[i].HoldsDeadLetters || i < len(list.List)-MostQueues {
 			list.List = slices.Delete(list.List, i, i+1)
@@ -111,6 +109,7 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 	var others, held []string
 	for _, host := range hosts {
 		found.Incomplete = cmp.Or(found.Incomplete, host.Incomplete)
+		found.addDeadEnds(&host, len(hosts) > 1)
 		host.Queues = slices.DeleteFunc(host.Queues, func(q source.Queue) bool {
 			return q.Exclusive || (host.Roles.Of(q.Name) == routing.WorkQueue && !deadletters.Unattended(q))
 		})
@@ -135,7 +134,7 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 			if q.HoldsDeadLetters {
 				found.All = append(found.All, q.Name)
 			}
-			if q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown) {
+			if q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown || q.Hidden.Count() > 0) {
 				if found.add(&host, q, counter, l.cfg.Remedies) && heldHere[q.Name] {
 					held = append(held, q.Name)
 				}
@@ -155,10 +154,34 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 	return found, err
 }
 
+// addDeadEnds names the dead letters that reach none of the queues. Those that an at-least-once queue keeps
+// meanwhile are missing from the answer. Beside a route that works, they are only on their way.
+func (f *FoundDeadLetters) addDeadEnds(host *deadletters.VHost, several bool) {
+	ends := source.DeadEnds{}
+	for _, q := range host.Queues {
+		name := strconv.Quote(q.Name)
+		if several {
+			name += " in " + strconv.Quote(host.Name)
+		}
+
+		if host.Model.DropsDeadLetters(q.Name) != routing.Yes {
+			continue
+		}
+		ends.Add(q.DeadLetterExchange, name)
+
+		wired, _ := host.Model.Queue(q.Name)
+		keepsThem := slices.ContainsFunc(wired.DeadLettering, func(d routing.DeadLettering) bool { return d.AtLeastOnce })
+		if keepsThem && q.Hidden.Count() > 0 {
+			f.Incomplete = errors.Join(f.Incomplete, fmt.Errorf("queue %s keeps %s, which no client can read", name, q.Hidden))
+		}
+	}
+	f.Notes = append(f.Notes, ends.Sentences()...)
+}
+
 func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, counter *depthCounter, remedies Remedies) (toRead bool) {
 	// Copies stay for good, so reading them in every run would use up their deliveries.
 	copies := host.Roles.CopiesIn(q.Name)
-	if len(copies.Homes) > 0 && !copies.Own && (q.Counts() || q.Type == "stream" || q.AutoDelete) {
+	if len(copies.Homes) > 0 && !copies.Own && (host.ReadCosts(q) || q.Type == "stream" || q.AutoDelete) {
 		note := fmt.Sprintf("Queue %q receives only twins of the dead letters in %s, so it is skipped", q.Name, quoteFirst(copies.Homes))
 		if q.Type != "stream" {
 			note = remedied(note, remedies.forCopies(host.OtherVHost, q.Name, ""))

@@ -25,6 +25,7 @@ const (
 	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
 	ShortExport  Shortfall = "export"  // the source is an export that is marked as incomplete
 	ShortStale   Shortfall = "stale"   // the queue has changed since it was read, or may have
+	ShortHidden  Shortfall = "hidden"  // the queue keeps messages that it delivers to no client
 
 	// ShortBody is for an answer that needs more of some bodies than is stored or decompressed.
 	ShortBody Shortfall = "truncated"
@@ -55,8 +56,9 @@ type Coverage struct {
 	Refused bool
 	// Unlisted is set if queues may be missing: a search has failed or left some out, or a copy has no twin.
 	Unlisted bool
-	// Untimed explains ShortUntimed.
+	// Untimed explains ShortUntimed, and Hidden ShortHidden.
 	Untimed Untimed
+	Hidden  source.Hidden
 }
 
 // TimedOut records that the query ended after so many messages.
@@ -105,7 +107,10 @@ func (c *Coverage) Add(other Coverage) {
 	c.TakenMeanwhile = c.TakenMeanwhile || other.TakenMeanwhile
 	c.Refused = c.Refused || other.Refused
 	c.Unlisted = c.Unlisted || other.Unlisted
-	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport, ShortStale, ShortBody} {
+	c.Hidden.Add(other.Hidden)
+	for _, why := range []Shortfall{
+		ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport, ShortStale, ShortHidden, ShortBody,
+	} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
 			return
@@ -185,13 +190,14 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	u := s.Unseen()
 	c := Coverage{Searched: searched, Total: searched + evicted + u.Queued, ReadAt: s.ReadAt, Shared: u.Shared, ReadyOnly: s.ReadyOnly()}
 	c.TakenMeanwhile = u.TakenMeanwhile
+	c.Hidden = u.Hidden
 	// A quorum queue does not count the consumer that stands by, so its active one can pass for this reader.
 	withheld := u.Queued > 0 || (u.HeldElsewhere > 0 && s.Consumers > 0)
 	c.Standby = s.Stored == 0 && withheld && slices.ContainsFunc(s.Preflight.Findings, isSingleActive)
 
 	// If more is stored than peek holds, it is unknown how much of that is among the unread messages.
 	overlaps := u.Depth > 0 && c.Total > u.Depth
-	c.Total = cmp.Or(u.Depth, c.Total) + u.HeldElsewhere + u.Change.Added
+	c.Total = cmp.Or(u.Depth, c.Total) + u.HeldElsewhere + u.Hidden.Count() + u.Change.Added
 
 	pending := u.File || u.Stream || u.Uncounted || (u.Shared && u.Queued == 0)
 	missed := u.Missed || u.Undecoded || u.Disconnections > 0 || u.Sampled || u.Bypassed || u.Unverified
@@ -215,6 +221,8 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 		c.Why = ShortExport
 	case u.Change.Any():
 		c.Why = ShortStale
+	case u.Hidden.Count() > 0:
+		c.Why = ShortHidden
 	}
 	return c
 }

@@ -160,6 +160,7 @@ func together(all []Named) source.Status {
 		sum.HeldElsewhereKnown = one.HeldElsewhereKnown && (i == 0 || sum.HeldElsewhereKnown)
 		sum.TakenMeanwhile = sum.TakenMeanwhile || one.TakenMeanwhile
 		sum.DelayedRetry = sum.DelayedRetry || one.DelayedRetry
+		sum.Hidden.Add(one.Hidden)
 		sum.PartialExport = sum.PartialExport || one.PartialExport
 		sum.RecentGap = sum.RecentGap || one.RecentGap
 		sum.Behind = sum.Behind || one.Behind

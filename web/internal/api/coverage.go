@@ -32,6 +32,6 @@ func (s shortfall) MarshalJSON() ([]byte, error) { return marshal(nullIfEmpty(st
 func (shortfall) schema() object {
 	return object{"type": []string{"string", "null"}, "enum": []any{
 		nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap, sources.ShortDelayed, sources.ShortExport,
-		sources.ShortHeld, sources.ShortSample, sources.ShortStale, sources.ShortBody,
+		sources.ShortHeld, sources.ShortSample, sources.ShortStale, sources.ShortBody, sources.ShortHidden,
 	}}
 }

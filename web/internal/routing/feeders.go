@@ -3,6 +3,8 @@ package routing
 import (
 	"cmp"
 	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // deadLetterIndex is where each queue's dead letters go, with no message at hand. Queues that dead-letter alike share
@@ -96,6 +98,29 @@ func (m *Model) Feeders(queue string) (feeders []Reached) {
 
 	slices.SortFunc(feeders, func(a, b Reached) int { return cmp.Or(byName(a, b), cmp.Compare(b.Answer, a.Answer)) })
 	return slices.CompactFunc(feeders, func(a, b Reached) bool { return a.Name == b.Name })
+}
+
+// DeadEndsFor returns what may explain that a queue is empty, or that its failures are nowhere. For a work queue that
+// is only its own dead-letter exchange. Any of them may have been meant to lead to a dead-letter queue.
+func (m *Model) DeadEndsFor(queue string) source.DeadEnds {
+	forFailures := m.Roles().Of(queue) != WorkQueue
+
+	ends := source.DeadEnds{}
+	for _, q := range m.deadEnds() {
+		if forFailures || q.Name == queue {
+			ends.Add(q.DeadLettering[0].Exchange.Value, q.Name)
+		}
+	}
+	return ends
+}
+
+func (m *Model) findDeadEnds() (queues []Queue) {
+	for _, q := range m.facts.Queues {
+		if m.DropsDeadLetters(q.Name) == Yes {
+			queues = append(queues, q)
+		}
+	}
+	return queues
 }
 
 // DropsDeadLetters reports whether a queue has a dead-letter exchange, and none of its dead letters reaches a queue.

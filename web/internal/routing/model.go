@@ -85,6 +85,7 @@ type Model struct {
 	hasCopies bool
 	roles     func() *Roles
 	deadIndex func() *deadLetterIndex
+	deadEnds  func() []Queue
 }
 
 type destination struct {
@@ -110,6 +111,7 @@ func New(facts Facts) *Model {
 		into:      make(map[destination][]*Binding, len(facts.Queues)),
 	}
 	m.deadIndex = sync.OnceValue(m.indexDeadLetters)
+	m.deadEnds = sync.OnceValue(m.findDeadEnds)
 	m.roles = sync.OnceValue(m.classifyQueues)
 
 	for _, x := range facts.Exchanges {

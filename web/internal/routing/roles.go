@@ -95,6 +95,25 @@ func (r *Roles) Of(queue string) Role {
 	return readName(queue).role
 }
 
+// Delays reports whether a queue only lets messages wait until they expire into a work queue. A work queue with a TTL
+// looks much the same, but its messages expire into a dead-letter queue, or into its own retry queue.
+func (r *Roles) Delays(queue string, isWorkQueue func(string) bool) bool {
+	q := r.queues[queue]
+	if q == nil || !q.passesOn() {
+		return false
+	}
+
+	for _, flow := range r.index.from[queue] {
+		for _, target := range flow.route.Queues {
+			retries := r.queues[target.Name] != nil && r.queues[target.Name].returns
+			if isWorkQueue(target.Name) && (q.returns || !retries) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // RoleByName returns what a queue's name alone says of it.
 func RoleByName(queue string) Role { return readName(queue).role }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -40,6 +41,30 @@ func (w Wiring) HoldsDeadLetters(q source.Queue) bool {
 	return w.Roles.Of(q.Name) != routing.WorkQueue && (q.Consumers == 0 || routing.NamedForFailures(q.Name))
 }
 
+// SetRoles sets HoldsDeadLetters and PassesOn. A delay queue is told from a work queue with a TTL by where its
+// messages go, so queues should have those too.
+func (w Wiring) SetRoles(queues []source.Queue) {
+	attended := map[string]bool{} // wired like a dead-letter queue, but with a worker
+	for i := range queues {
+		q := &queues[i]
+		q.HoldsDeadLetters = w.HoldsDeadLetters(*q)
+		attended[q.Name] = !q.HoldsDeadLetters
+	}
+
+	worksOn := func(queue string) bool { return attended[queue] || w.Roles.Of(queue) == routing.WorkQueue }
+	for i := range queues {
+		q := &queues[i]
+		q.PassesOn = w.Roles.Delays(q.Name, worksOn) || (w.Incomplete != nil && q.Delays)
+	}
+}
+
+// ReadCosts reports whether reading a queue uses up deliveries, or needs consent for another reason.
+func (w Wiring) ReadCosts(q source.Queue) bool {
+	facts := preflight.Queue{Type: q.Type}
+	facts.Complete(w.Model.Broker())
+	return q.Counts() && (!facts.FreeRequeue || q.Obstacle.Reason != "")
+}
+
 // MayHaveAny reports whether a virtual host may have a dead-letter queue, even an empty one or one with a consumer.
 func MayHaveAny(host VHost) bool {
 	return host.Incomplete != nil || slices.ContainsFunc(host.Queues, func(q source.Queue) bool {
@@ -55,8 +80,8 @@ func Unattended(q source.Queue) bool {
 // AddTo adds the virtual host to an overview.
 func (host *VHost) AddTo(all *source.DeadLetters) {
 	others := 0
+	host.SetRoles(host.Queues)
 	for _, q := range host.Queues {
-		q.HoldsDeadLetters = host.HoldsDeadLetters(q)
 		if host.Model.DropsDeadLetters(q.Name) == routing.Yes {
 			all.Dropping = append(all.Dropping, source.QueueInVHost{Queue: q, VHost: host.Name})
 		}

@@ -19,6 +19,7 @@ import (
 // Queue is a queue as the management API tells of it. The pointers and EffectivePolicy are
 // nil where the broker has no statistics for the queue.
 type Queue struct {
+	Totals
 	Name            string `json:"name"`
 	VHost           string `json:"vhost"`
 	Type            string `json:"type"`
@@ -214,6 +215,7 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 	listed := source.Queue{
 		Name: q.Name, Type: q.Type, State: q.State, Exclusive: q.Exclusive, Policy: q.policyName(possible),
 		Unacknowledged: q.Unacknowledged, In: q.Stats.Publish.Rate, Out: q.Stats.Deliver.Rate,
+		Hidden:       q.Hidden(),
 		Taken:        q.Stats.Ack.Rate + q.Stats.DeliverNoAck.Rate + q.Stats.GetNoAck.Rate,
 		AutoDelete:   q.AutoDelete != nil && *q.AutoDelete,
 		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil, RatesUnknown: q.Consumers == nil,
@@ -231,7 +233,8 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 	if listed.Delays {
 		listed.Delay = time.Duration(q.Lowest("message-ttl", possible)) * time.Millisecond
 	}
-	if listed.Depth() > 0 { // the statistics outlast the message
+	byPriority := q.Arguments["x-max-priority"] != nil // its first message can be the newest
+	if listed.Depth() > 0 && !byPriority {             // the statistics outlast the message
 		listed.FirstSent = q.firstSent()
 	}
 	var named policy.Effective
@@ -253,7 +256,8 @@ func (q *Queue) isPolled() bool {
 
 // firstSent reads the timestamp in its publisher's unit. It returns the zero time if that is not a plausible date.
 func (q *Queue) firstSent() time.Time {
-	const firstYear, lastYear = 1971, 2200
+	// No message is older than RabbitMQ. Such a number has another epoch, as .NET's ticks have.
+	const firstYear, lastYear = 2007, 2200
 
 	stamp := fieldtable.Timestamp{Unit: fieldtable.Seconds}
 	if json.Unmarshal(q.HeadTimestamp, &stamp.Value) != nil {

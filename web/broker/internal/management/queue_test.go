@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 func TestQueue_IsPrivate(t *testing.T) {
@@ -39,11 +41,17 @@ func TestFirstMessageIsDatedInItsPublishersUnit(t *testing.T) {
 	for stamp, want := range map[string]time.Time{
 		"1796119200": sent, "1796119200000": sent, "1796119200000000": sent, "1796119200000000000": sent,
 		"null": {}, `""`: {}, "0": {}, "7": {}, "-62135596800": {}, "99999999999": {}, "18446744073709551615": {},
+		"639317160000000000": {}, "134405928000000000": {}, // .NET's ticks, and a Windows file time
 	} {
 		q := decodeQueue(t, `{"messages_ready": 1, "head_message_timestamp": `+stamp+`}`)
 		if got := q.Describe(nil).FirstSent; !got.Equal(want) {
 			t.Errorf("%s: got %v, want %v", stamp, got, want)
 		}
+	}
+
+	byPriority := decodeQueue(t, `{"messages_ready": 9, "arguments": {"x-max-priority": 5}, "head_message_timestamp": 1796119200}`)
+	if got := byPriority.Describe(nil).FirstSent; !got.IsZero() {
+		t.Errorf("a priority queue has a first message of %v", got)
 	}
 
 	emptied := decodeQueue(t, `{"messages_ready": 0, "head_message_timestamp": 1796119200}`)
@@ -74,6 +82,21 @@ func TestIsCopyName(t *testing.T) {
 	} {
 		if IsCopyName(candidate) != want {
 			t.Errorf("%s: want %v", candidate, want)
+		}
+	}
+}
+
+func TestHiddenMessagesAreWhatTheTotalHasMore(t *testing.T) {
+	const counts = `"messages": 9, "messages_ready": 2, "messages_unacknowledged": 1`
+	for listed, want := range map[string]source.Hidden{
+		`{"type": "quorum", ` + counts + `, "messages_dlx": 4, "messages_delayed": 2}`: {Unrouted: 4, Delayed: 2},
+		`{"type": "quorum", ` + counts + `}`:                                           {Either: 6},
+		`{"type": "quorum", "messages": 3, "messages_ready": 3}`:                       {},
+		`{"type": "quorum", "messages": 3}`:                                            {},
+		`{"type": "stream", ` + counts + `}`:                                           {},
+	} {
+		if got := decodeQueue(t, listed).Describe(nil).Hidden; got != want {
+			t.Errorf("%s: got %+v, want %+v", listed, got, want)
 		}
 	}
 }
