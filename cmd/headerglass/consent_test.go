@@ -439,6 +439,7 @@ func TestNodeAPlanOnThePageAsksBeforeItReadsAQueueInUse(t *testing.T) {
 	user.open("/actions")
 	user.click("Plan a delete")
 	user.sees("counts as in use")
+	user.reads("#consent + #step, #consent + #plan", "with your consent") // no flag, and the button comes first
 	user.picture("plan-asks")
 	user.click("Read the queue anyway, and plan again")
 	user.confirmDelete(1)

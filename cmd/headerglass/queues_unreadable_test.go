@@ -113,3 +113,23 @@ func TestNodeCompatAQuorumCatchAllIsReadWhereThatIsFree(t *testing.T) {
 	}
 	a.expectOnly(map[string]int{"pay.dlq": 8, "all.dlq": 5})
 }
+
+// RabbitMQ removes an expired message only at the head of its queue.
+func TestNodeExpiredMessagesBehindTheHeadAreSaidToHaveLeft(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("orders.dlq", nil)
+	a.put("", "orders.dlq", 0, 1)
+	a.put("", "orders.dlq", 1, 5, func(m *amqp.Publishing) { m.Expiration = "1" })
+	a.untilWaiting(t, "orders.dlq", 5)
+
+	out, errs := a.ask(exitOK, "query", "--queue", "orders.dlq", "--format", "flat")
+	if strings.Count(out, "\n") != 1 {
+		t.Errorf("got %q, want one message", out)
+	}
+	wantSaid(t, errs, "4 messages of the 5")
+
+	if _, errs := a.ask(exitOK, "query", "--queue", "orders.dlq", "--format", "flat"); errs != "" {
+		t.Errorf("the second run says %q", errs)
+	}
+}

@@ -145,7 +145,7 @@ func trialOnABusyQueue(a *actingOn) {
 		acknowledging(ch, d)
 	})
 
-	a.act(exitOK, "redrive", "--queue|dlq|"+tryFive, "were acknowledged", "20 messages redriven.")
+	a.act(exitOK, "redrive", "--queue|dlq|"+tryFive, "may still hold these", "20 messages redriven.")
 	a.untilWaiting(a.t, "dlq", 0)
 }
 

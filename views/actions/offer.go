@@ -4,6 +4,7 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strconv"
 
 	"github.com/headerglass/headerglass/views/kit"
 )
@@ -11,12 +12,14 @@ import (
 // OthersField is the field of a form that includes the matches which the page has not stored.
 const OthersField = "others"
 
-// Offer is a new plan that includes the matches which a partial plan has left out.
+// Offer is a new plan that includes the matches which a partial plan has left out, or which a trial has left waiting.
 type Offer struct {
 	// URL is where the form for the new plan is posted, including the filter. It is empty if nothing is offered.
 	URL string
 	// Count is how many matches were counted. It is 0 if the offer is only to read further queues.
 	Count int
+	// AfterTrial says that they are the rest of a trial, which was not sent.
+	AfterTrial bool
 }
 
 // DeadlineOffer is a new plan that removes the header whose deadline keeps messages from being redriven.
@@ -51,7 +54,12 @@ func (j *Job) offerLabel() string {
 
 // offerFields repeats the options of the plan.
 func (j *Job) offerFields() [][2]string {
-	return j.planFields(j.Asked, [2]string{OthersField, "true"})
+	if !j.Offer.AfterTrial {
+		return j.planFields(j.Asked, [2]string{OthersField, "true"})
+	}
+
+	// The limit keeps what has arrived since, such as a late failure of the trial, out of "the other 4".
+	return j.planFields(j.Asked, [2]string{"trial", ""}, [2]string{"limit", strconv.Itoa(j.Offer.Count)})
 }
 
 // planFields returns the hidden fields that ask for a new plan. Those in replaced override the form's.

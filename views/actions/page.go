@@ -92,6 +92,8 @@ type Job struct {
 	Onward   shell.WayBack
 	Offer    Offer
 	Finished time.Time
+	// ConfirmBy is when a plan that waits will end by itself.
+	ConfirmBy time.Time
 	// Returns is nil unless a redrive has ended. Report then lacks the lines of Routine.
 	Returns *Returns
 	Routine []string

@@ -127,7 +127,10 @@ func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (
 		if p.Count == 0 {
 			return nil
 		}
-		d.update(func() { j.Stage = Planned })
+		d.update(func() {
+			j.Stage = Planned
+			j.ConfirmBy = time.Now().Add(confirmTime)
+		})
 		select {
 		case p.ticked = <-j.confirmed:
 			d.update(func() { p.trialWaived = j.Trial == 0 })

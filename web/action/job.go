@@ -34,6 +34,8 @@ type Job struct {
 	Count, Done int
 	// Trial is how many of Count go first. The job is Planned again for the rest.
 	Trial int
+	// ConfirmBy is when a plan that waits will end by itself.
+	ConfirmBy time.Time
 	// Report, Error and Finished are set at the end.
 	Report   Report
 	Error    string

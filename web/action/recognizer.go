@@ -20,25 +20,45 @@ type recognizer struct {
 	// restored says that the originals were put back. They have the ids and bodies of what was sent.
 	restored bool
 
-	// byID and byBody have indexes of the signatures, and found says which of those have come back.
-	byID, byBody map[uint64][]int
-	found        []bool
+	// alike has indexes of the signatures, and found says which of those have come back.
+	alike map[likeness][]int32
+	found []bool
 	// missing counts those that have not, by their signatures without id and body.
 	missing map[signature]int
 }
 
+// likeness is what some signatures share: an id, a body or both, and all else that compare looks at. An arrival is
+// compared with only one of each, so that 40,000 messages with the body {} do not take 40,000 comparisons each.
+type likeness struct {
+	signature
+	hasID bool
+}
+
+// likenesses returns those by which an arrival can resemble a signature of a kind, the closest first.
+func likenesses(id, body uint64, kind signature) [4]likeness {
+	with := func(id, body uint64, hasID bool) likeness {
+		return likeness{signature{id, body, kind.redrives, kind.reencoded}, hasID}
+	}
+	return [...]likeness{with(id, body, id != 0), with(id, 0, true), with(0, body, true), with(0, body, false)}
+}
+
 func newRecognizer(sent *sentRecord) *recognizer {
-	return &recognizer{sent: sent, byID: map[uint64][]int{}, byBody: map[uint64][]int{}, missing: map[signature]int{}}
+	return &recognizer{sent: sent, alike: map[likeness][]int32{}, missing: map[signature]int{}}
 }
 
 // index is put off until something arrives, which after most redrives is never.
 func (r *recognizer) index() {
 	for i := len(r.found); i < len(r.sent.signatures); i++ {
 		s := r.sent.signatures[i]
-		if s.id != 0 {
-			r.byID[s.id] = append(r.byID[s.id], i)
+		all := likenesses(s.id, s.body, s)
+		own := all[:3]
+		if s.id == 0 {
+			own = all[:1]
 		}
-		r.byBody[s.body] = append(r.byBody[s.body], i)
+		for _, like := range own {
+			r.alike[like] = append(r.alike[like], int32(i)) // #nosec G115 -- a number of messages
+		}
+
 		r.found = append(r.found, false)
 		r.missing[s.anonymous()]++
 	}
@@ -61,15 +81,25 @@ func (r *recognizer) take(a *arrival) kinship {
 // judge also returns the index of a message that has returned.
 func (r *recognizer) judge(a *arrival) (is kinship, index int) {
 	r.index()
-	for _, candidates := range [][]int{r.candidates(r.byID, a.id), r.candidates(r.byBody, a.body)} {
-		for _, i := range candidates {
-			if r.found[i] {
+	index = -1
+	closest := 0
+	for kind := range r.missing {
+		for distance, like := range likenesses(a.id, a.body, kind) {
+			i, ok := r.firstMissing(like)
+			if !ok {
 				continue
 			}
-			if is = max(is, r.compare(r.sent.signatures[i], a)); is == returned {
-				return is, i
+
+			this := r.compare(r.sent.signatures[i], a)
+			is = max(is, this)
+			if this == returned && (index < 0 || distance < closest || (distance == closest && i < index)) {
+				index = i
+				closest = distance
 			}
 		}
+	}
+	if is == returned {
+		return is, index
 	}
 
 	if r.mayBeEncodedAnew(a) {
@@ -78,12 +108,15 @@ func (r *recognizer) judge(a *arrival) (is kinship, index int) {
 	return is, 0
 }
 
-// candidates drops those at the front that were found, so that many equal messages take linear time.
-func (r *recognizer) candidates(index map[uint64][]int, key uint64) []int {
-	for len(index[key]) > 0 && r.found[index[key][0]] {
-		index[key] = index[key][1:]
+// firstMissing drops those at the front that were found, so that many equal messages take linear time.
+func (r *recognizer) firstMissing(like likeness) (index int, ok bool) {
+	for len(r.alike[like]) > 0 {
+		if first := r.alike[like][0]; !r.found[first] {
+			return int(first), true
+		}
+		r.alike[like] = r.alike[like][1:]
 	}
-	return index[key]
+	return 0, false
 }
 
 // compare is for an arrival that has the id or the body of a message that was sent.

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"strconv"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -66,5 +67,38 @@ func TestOnlyOwnMessagesHaveComeBack(t *testing.T) {
 		if r.take(&a) == returned {
 			t.Errorf("%s: one message has come back twice", name)
 		}
+	}
+}
+
+func equalBodies(n int) *recognizer {
+	sent := new(sentRecord)
+	for id := range uint64(n) { // #nosec G115 -- a count
+		sent.signatures = append(sent.signatures, signature{id: id + 1, body: 7, redrives: 1})
+	}
+	return newRecognizer(sent)
+}
+
+func TestEqualBodiesAreToldApartByTheirIDs(t *testing.T) {
+	const n = 40_000
+	r := equalBodies(n)
+	for id := range uint64(n) {
+		other := arrival{signature: signature{id: n + id + 1, body: 7}, trail: new(trail)}
+		own := arrival{signature: signature{id: n - id, body: 7, redrives: 1}, trail: new(trail)}
+		if r.take(&other) != stranger || r.take(&own) != returned || r.take(&own) == returned {
+			t.Fatalf("arrival %d is misjudged", id)
+		}
+	}
+}
+
+func BenchmarkStrangersWithTheSameBody(b *testing.B) {
+	for _, n := range []int{400, 40_000} {
+		b.Run(strconv.Itoa(n), func(b *testing.B) {
+			r := equalBodies(n)
+			a := arrival{signature: signature{id: 1 << 40, body: 7}, trail: new(trail)}
+			r.index()
+			for b.Loop() {
+				r.take(&a)
+			}
+		})
 	}
 }

@@ -97,8 +97,12 @@ func (t *trial) evidence() []string {
 func (t *trial) consumption() string {
 	size := len(t.samples.sent)
 	subject := fmt.Sprintf("The %s of the trial %s", plural.Of(size, "message"), plural.Verb(size, "was", "were"))
-	if !slices.ContainsFunc(t.targets, func(w *targetWatch) bool { return !w.proof.Collected() }) {
-		return fmt.Sprintf("%s acknowledged, by the broker's statistics, and none came back within %s.", subject, t.trialWait())
+	switch {
+	case slices.ContainsFunc(t.targets, func(w *targetWatch) bool { return !w.proof.Collected() }):
+		return fmt.Sprintf("%s taken, and none came back within %s. That does not prove success.", subject, t.trialWait())
+	case slices.ContainsFunc(t.targets, func(w *targetWatch) bool { return !w.proof.Drained() }):
+		return fmt.Sprintf("%s delivered, by the broker's statistics, and none came back within %s. "+
+			"The consumers have acknowledged enough messages, but may still hold these.", subject, t.trialWait())
 	}
-	return fmt.Sprintf("%s taken, and none came back within %s. That does not prove success.", subject, t.trialWait())
+	return fmt.Sprintf("%s acknowledged, by the broker's statistics, and none came back within %s.", subject, t.trialWait())
 }

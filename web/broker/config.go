@@ -108,6 +108,8 @@ type Config struct {
 	JournalDir string
 	// OnLastDelivery, if set, is called for each message that its queue will drop when peek requeues it. It must not block.
 	OnLastDelivery func()
+	// OnDeliveryCount, if set, is told how often the queue has requeued a message before. It must not block.
+	OnDeliveryCount func(count int64)
 	// Hold is how long peek keeps a message before it gives all of them back. It must stay below
 	// the broker's consumer timeout.
 	Hold time.Duration

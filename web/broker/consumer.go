@@ -348,6 +348,9 @@ func (c *Consumer) Reset() {
 	c.running.Store(false)
 }
 
+// NoteDeliveryCount takes a delivery count that another reader of the same queue has seen.
+func (c *Consumer) NoteDeliveryCount(count int64) { c.status.counted(count) }
+
 // Status is cheap and safe for concurrent use.
 func (c *Consumer) Status() source.Status {
 	if c.follower != nil {

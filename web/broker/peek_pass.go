@@ -2,9 +2,11 @@ package broker
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
@@ -58,7 +60,13 @@ func (s *session) snapshot(ctx context.Context) *Error {
 		s.c.status.observed(observation{others: s.facts.Consumers})
 	}
 
-	_, e := s.pass(ctx, reading.Plan{Messages: s.attempt.waiting, Shared: s.facts.Consumers > 0}, nil)
+	counted := s.attempt.waiting
+	result, e := s.pass(ctx, reading.Plan{Messages: counted, Shared: s.facts.Consumers > 0}, nil)
+	if gone := counted - result.Read - result.Unread; e == nil && gone > 0 && result.Whole() && !s.plan.Shared && !s.leavesAlone {
+		// RabbitMQ counts an expired message until it reaches the head, which a read makes it do.
+		s.c.cfg.Logger.Warn(fmt.Sprintf("%s of the %d that queue %q had counted left it during the read: expired, or taken by another client",
+			plural.Of(gone, "message"), counted, s.queue))
+	}
 	if !s.attempt.consumed.IsZero() {
 		s.c.status.lost(s.c.now())
 	}

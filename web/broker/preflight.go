@@ -251,6 +251,9 @@ func (s *session) askBroker(q *preflight.Queue) (err error) {
 func (s *session) judge(count int64) *Error {
 	c, f := s.c, s.facts
 	c.status.counted(count)
+	if c.cfg.OnDeliveryCount != nil {
+		c.cfg.OnDeliveryCount(count)
+	}
 	if c.cfg.Mode != source.Peek {
 		if f.Queue.Near(count) {
 			c.flow.caution(growth * growth)

@@ -39,6 +39,8 @@ type Remedies struct {
 	ServerName string // a certificate is for another name, as through a tunnel
 	NameAPI    string // a guessed management API is not used
 
+	// Consent, if set, replaces Accept for the risks that a Prompt asks about.
+	Consent string
 	// Accept says how to accept any other risk of the preflight check. RISK stands for its name.
 	Accept string
 }
@@ -47,6 +49,9 @@ type Remedies struct {
 func (r Remedies) forRisk(risk source.Risk) string {
 	own := map[source.Risk]string{
 		source.RiskRedeliveryCount: r.Counted, source.RiskUnknownLimit: r.Limit, source.RiskLowLimit: r.Few,
+	}
+	if needsConsent(risk) {
+		own[risk] = r.Consent
 	}
 	return cmp.Or(own[risk], strings.ReplaceAll(r.Accept, "RISK", string(risk)))
 }

@@ -308,7 +308,7 @@ func (s *script) start(t *testing.T, cfg Config) (c *Consumer, stop func()) {
 	}
 	c.dialer.Reach = s.dial
 	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan error)
+	done := make(chan error, 1)
 	go func() { done <- c.Run(ctx) }()
 	return c, func() {
 		cancel()

@@ -149,6 +149,10 @@ func (p *Proof) workedThrough() bool {
 // SettledAt returns when the messages were seen to be acknowledged, or the zero time.
 func (p *Proof) SettledAt() time.Time { return p.settledAt }
 
+// Drained reports whether the queue was seen empty, with nothing unacked. Otherwise a consumer may still hold the
+// messages, while it has acknowledged others in their place.
+func (p *Proof) Drained() bool { return !p.drainedAt.IsZero() && p.latest.Unacked == 0 }
+
 // Collected reports whether there were statistics to judge by.
 func (p *Proof) Collected() bool { return p.latest.Collected }
 

@@ -101,3 +101,17 @@ func TestAQueueThatReportsOnceAMinuteIsWaitedFor(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnIdleQueueShowsWhichMessagesWereAcknowledged(t *testing.T) {
+	for backlog, want := range map[int64]bool{0: true, 290: false} {
+		p := Proof{Before: Statistics{Collected: true}, Sent: 5, Ready: backlog, SentAt: time.Unix(0, 0)}
+		for second := range int64(100) {
+			s := Statistics{Collected: true, Acked: 10 * second, Unacked: min(backlog, 10), Report: second / 5}
+			p.Observe(time.Unix(second, 0), s, backlog == 0)
+		}
+
+		if p.SettledAt().IsZero() || p.Drained() != want {
+			t.Errorf("behind %d: settled at %v, and Drained is %t", backlog, p.SettledAt(), p.Drained())
+		}
+	}
+}

@@ -20,12 +20,15 @@ func DescribeJob(j *action.Job) actions.Job {
 	if j.OthersOffered {
 		offer = actions.Offer{URL: url.Values(j.Asked).Get(selectionField), Count: j.Others}
 	}
+	if rest := j.Total - j.Report.Done; j.Stage == action.Ended && j.Tried > 0 && j.Report.Done == j.Tried && rest > 0 {
+		offer = actions.Offer{URL: url.Values(j.Asked).Get(selectionField), Count: rest, AfterTrial: true}
+	}
 
 	return actions.Job{
 		ID: j.ID, Verb: string(j.Verb), Stage: string(j.Stage), Asked: j.Asked, Offer: offer, Deadline: deadlineOffer(j),
 		Abandonable: j.Abandonable(), AllFailed: j.Stage == action.Ended && j.Report.Done == 0 && j.Report.Failed > 0,
 		NeedsBCC: j.NeedsBCC, ConsentURL: consentURL(j),
-		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines, Routine: j.Routine, Finished: j.Finished,
+		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines, Routine: j.Routine, Finished: j.Finished, ConfirmBy: j.ConfirmBy,
 		Total: j.Total, Count: j.Count, Done: j.Done, Sent: j.Report.Done,
 		From: j.From, Brokers: j.Brokers, Targets: j.Targets,
 		Trial: j.Trial, Tried: j.Tried, CameBack: j.CameBack, Undecided: j.TrialResult == string(actionplan.CannotTell),

@@ -248,7 +248,7 @@ func readOptions(r *action.Request, form url.Values) (err error) {
 		return action.UsageError("trial must be a number of messages")
 	}
 	if r.TrialWait, err = time.ParseDuration(field("trial_wait")); err != nil {
-		return action.UsageError("trial_wait must be a duration, such as 30s")
+		return action.UsageError(`"Watch the trial for" must be a duration, such as 30s`)
 	}
 	return nil
 }
