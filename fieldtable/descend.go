@@ -21,8 +21,12 @@ func (t Table) Descend(offset int) (way []Stage, ok bool) {
 		return nil, false
 	}
 	limit := uint64(len(b))
+	holder := t.container
 	for e := range descend(b, t.dialect(), first, uint64(offset)) {
 		depth := t.depth + uint8(len(way))
+		if e.end > limit && e.tagAt < limit && holder.opensCut(b, t.dialect().widthsAt(depth), e.tagAt) {
+			e.end = limit
+		}
 		if e.end > limit || t.dialect().widthsAt(depth)[t.root[e.tagAt]] == tooDeep {
 			return nil, false
 		}
@@ -32,6 +36,9 @@ func (t Table) Descend(offset int) (way []Stage, ok bool) {
 		s.Offset, s.End = int(e.start), int(e.end)
 		if e.named {
 			s.Name = t.root[e.start+1 : e.tagAt : e.tagAt]
+		}
+		if kind := s.Value.Kind(); kind == KindTable || kind == KindArray {
+			holder = s.Value.inside()
 		}
 		way = append(way, s)
 	}

@@ -17,11 +17,14 @@ func damaged(b []byte, w *widths, d *Dialect, p uint64, named bool) *SyntaxError
 // flawed returns the error for the outermost table as a whole.
 func (c *container) flawed() *SyntaxError {
 	found := damage{reason: c.flaw}
-	if c.flaw == trailingBytes {
+	if c.flaw == trailingBytes || c.isCut() {
 		found.at = uint64(c.end)
 	}
 	e := found.syntaxError(c.d)
-	return &e
+	if c.depth > 0 {
+		e.Path = pathTo(c.root, c.d, uint64(c.at)-1, true) // #nosec G115 -- after a tag
+	}
+	return c.withMissing(&e)
 }
 
 func (d damage) syntaxError(dialect *Dialect) SyntaxError {

@@ -17,8 +17,10 @@ type Scanner struct {
 	named bool
 	// failed says that what is at pos could not be read.
 	failed bool
-	pos    uint64
-	count  int // of elements before pos
+	// enteredCut says that the octets end within the last element, whose own scanner reports that.
+	enteredCut bool
+	pos        uint64
+	count      int // of elements before pos
 	// The element that Next read last: its first octet, its tag, the offset after it (0: none yet),
 	// its place in the order.
 	start, tagAt, stop uint64
@@ -48,6 +50,9 @@ func (s *Scanner) measure() (tagAt, end uint64, ok bool) {
 		}
 		if end = s.w.exactExtent(b, tagAt); end <= uint64(len(b)) {
 			return tagAt, end, true
+		}
+		if s.enteredCut = s.opensCut(b, s.w, tagAt); s.enteredCut {
+			return tagAt, uint64(len(b)), true
 		}
 	}
 	s.failed = true
@@ -137,8 +142,8 @@ func (s *Scanner) damage() *SyntaxError {
 		found := s.w.diagnose(s.root[:s.end], s.pos, s.named)
 		e := found.syntaxError(s.d)
 		e.Path = s.pathOfDamage(found.reason != nameTruncated)
-		return &e
-	case s.flaw != sound && s.pos >= uint64(s.end):
+		return s.withMissing(&e)
+	case s.flaw != sound && s.pos >= uint64(s.end) && !s.enteredCut:
 		return s.flawed()
 	}
 	return nil

@@ -74,7 +74,7 @@ func (r reason) err() error {
 type SyntaxError struct {
 	// Offset is where the element that could not be read begins, in octets from the outermost
 	// table's first length octet: the table's length (0), the name's length octet, the place of the
-	// tag, or the first octet after the tag.
+	// tag, the first octet after the tag, or the end of a table that is cut between two fields.
 	Offset int
 	// Path leads to the damaged value, such as x-death[0].reason; it names the table around it
 	// where the name itself could not be read, and is empty for the outermost table.
@@ -82,6 +82,10 @@ type SyntaxError struct {
 	// Tag is the value's type tag, if HasTag.
 	Tag    byte
 	HasTag bool
+	// Missing is how many octets the outermost table lacks after the Have that are there. Both are set only if
+	// [ViewPrefix] has met the end of the octets.
+	Have    int
+	Missing uint64
 	// Err is one of the errors above, for errors.Is.
 	Err error
 	// detail explains an unknown tag where there is something to explain.
@@ -96,7 +100,18 @@ func (e *SyntaxError) Error() string {
 		b = append(b, ", in "...)
 		b = append(b, e.Path...)
 	}
+	if cut := e.Cut(); cut != "" {
+		b = append(append(b, "; "...), cut...)
+	}
 	return string(b)
+}
+
+// Cut says where the octets end and how many are missing. It is empty unless Missing is set.
+func (e *SyntaxError) Cut() string {
+	if e.Missing == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the table is cut after %d of its %d bytes, so it lacks %d", e.Have, uint64(e.Have)+e.Missing, e.Missing) // #nosec G115 -- a length
 }
 
 // appendCause appends what is wrong, but not where.

@@ -13,7 +13,8 @@ type container struct {
 	at, end int // at is the first length octet; nothing is read at or after end
 	depth   uint8
 	// flaw is what is wrong with the outermost table as a whole. With a bad length, end is 0 and
-	// nothing can be read, except after ViewPrefix; with trailing octets, everything can.
+	// nothing can be read, except after ViewPrefix; with trailing octets, everything can. A nested
+	// container has a flaw only if the octets end within it.
 	flaw reason
 }
 
@@ -30,7 +31,7 @@ func (c *container) bounds() (b []byte, w *widths, first uint64) {
 
 func (c *container) encoded() []byte {
 	if c.flaw == tableLengthTruncated || c.flaw == tableLengthOverrun {
-		return c.root
+		return c.root[c.at:]
 	}
 	return c.root[c.at:c.end:c.end]
 }
@@ -55,8 +56,9 @@ func View(encoded []byte, d *Dialect) Table {
 }
 
 // ViewPrefix is [View] for octets that may be only the beginning of a table, such as those copied from a log. If the
-// length is greater than what follows, the fields are still read: the damage is that of the field in which the octets
-// end, or else the length. Octets that do not begin with a name and a known tag are read as View reads them.
+// length is greater than what follows, the fields are still read. A [Scanner] also yields a nested table or array up to
+// the cut, where a lookup finds only whole values. The damage is that of the innermost element in which the octets end,
+// or else their end. Octets that do not begin with a name and a known tag are read as View reads them.
 func ViewPrefix(encoded []byte, d *Dialect) Table {
 	t := View(encoded, d)
 	if t.flaw != tableLengthOverrun || len(encoded) == 4 || encoded[4] == 0 {

@@ -2,6 +2,10 @@ package fieldtable
 
 // valid looks for damage in c and everything nested in it.
 func (c *container) valid(named bool) error {
+	if c.isCut() {
+		return validUpToCut(new(newScanner(*c, named)))
+	}
+
 	b, _, first := c.bounds()
 	if e := c.walk(b, first, c.depth, named); e != nil {
 		return e
@@ -10,6 +14,18 @@ func (c *container) valid(named bool) error {
 		return c.flawed()
 	}
 	return nil
+}
+
+// validUpToCut is valid for a container in which the octets end. Only a scanner looks into such values.
+func validUpToCut(s *Scanner) error {
+	for s.Next() {
+		if inner, ok := s.Into(); ok {
+			if err := validUpToCut(&inner); err != nil {
+				return err
+			}
+		}
+	}
+	return s.Err()
 }
 
 // walk reads everything in b from p on; b ends where the container at that depth ends. Its

@@ -203,7 +203,11 @@ func (v Value) Array() (a Array, ok bool) {
 }
 
 func (v Value) inside() container {
-	return container{root: v.root, d: v.d, at: v.at + 1, end: v.end, depth: v.depth + 1}
+	c := container{root: v.root, d: v.d, at: v.at + 1, end: v.end, depth: v.depth + 1}
+	if v.end == len(v.root) && declaredEnd(v.root, c.at) > uint64(len(v.root)) {
+		c.flaw = tableLengthOverrun
+	}
+	return c
 }
 
 // String returns the text of [Value.AppendText], and of a table or an array its contents, as far as they can be read.

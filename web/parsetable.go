@@ -22,6 +22,15 @@ func ParseNotation(file []byte) ([]byte, error) {
 	return data, err
 }
 
+// ParseBase64 reads standard or URL-safe base64, also if it is cut.
+func ParseBase64(text []byte) ([]byte, error) {
+	data, err := pasted.FromBase64(string(text))
+	if err != nil {
+		return nil, errors.New("the input is not base64")
+	}
+	return data, nil
+}
+
 // isPlainJSON reports whether data begins with a JSON object other than an exported message.
 func isPlainJSON(data []byte) bool {
 	var members map[string]json.RawMessage

@@ -56,6 +56,7 @@ func (s *Server) servePaste(w http.ResponseWriter, r *http.Request) error {
 	case v.Get(pasted.PackedParam) != "":
 		p.How = v.Get("read")
 		p.Data, err = pasted.Unpack(v.Get(pasted.PackedParam))
+		p.Redacted = pasted.ParseSpans(v.Get(pasted.RedactedParam), len(p.Data))
 	}
 	return s.pastePage(w, r, req, p, v.Get("as"), err)
 }
@@ -97,7 +98,7 @@ func (s *Server) servePasteUpload(w http.ResponseWriter, r *http.Request) error 
 		l := address.Links{
 			Base:   s.base,
 			State:  address.State{Dialect: req.Dialect},
-			Pasted: pasted.Params(packed, p.How, ""),
+			Pasted: p.Params(packed, ""),
 		}
 		http.Redirect(w, r, l.Opened(address.Key{}, func(*address.State) {}), http.StatusSeeOther)
 		return nil
@@ -122,6 +123,9 @@ func (s *Server) pastePage(
 		form.Found, err = s.pastedCapture(r.Context(), page.Links, p.Data)
 	} else if err == nil && len(p.Data) > 0 {
 		form.Opened, form.Listing, err = s.openPasted(page, req, p, as)
+		if form.Opened != nil {
+			form.Opened.Pasted.Posted = r.Method == http.MethodPost
+		}
 	}
 	for _, d := range fieldtable.Dialects() {
 		form.Dialects = append(form.Dialects, opened.DialectOption{
@@ -161,11 +165,11 @@ func (s *Server) openPasted(
 	const table, header = string(pasted.FieldTable), string(pasted.ContentHeader)
 	links := func(as string) address.Links {
 		l := page.Links
-		l.Pasted = pasted.Params(packed, p.How, as)
+		l.Pasted = p.Params(packed, as)
 		return l
 	}
 	o := opened.Options{Dialect: req.Query.Dialect, Now: page.Now, TraceURL: s.cfg.TraceURL}
-	m := facts.Message{}
+	m := facts.Message{Removed: p.Redacted}
 	form, whole, err := pasted.Recognize(data, req.Query.Dialect)
 	if err != nil && as == "" {
 		return nil, nil, err
@@ -214,7 +218,9 @@ func (s *Server) openPasted(
 		s.fullDecodes.Add(1)
 		l := &views.Listing{Size: len(data), As: o.Pasted.As}
 		if m.HasHeaders {
-			l.Table = typedjson.AppendText(nil, fieldtable.ViewPrefix(m.Headers, req.Query.Dialect))
+			table := fieldtable.ViewPrefix(m.Headers, req.Query.Dialect)
+			l.Table = typedjson.AppendText(nil, table)
+			l.Damage = table.Valid()
 		}
 		return nil, l, nil
 	}
@@ -258,10 +264,11 @@ func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []
 		header := m.Header().Payload()
 		one := views.FoundMessage{Received: m.Received(), Exchange: m.Exchange(), RoutingKey: m.RoutingKey(),
 			Headers: m.Marks().HeaderCount, Size: len(header)}
-		if packed := pasted.Pack(header); len(packed) <= maxPasteParam && size+len(packed) <= maxFoundLinks {
-			size += len(packed)
+		carried := pasted.Input{Redacted: m.Removed()}.Params(pasted.Pack(header), "header")
+		if len(carried) <= maxPasteParam && size+len(carried) <= maxFoundLinks {
+			size += len(carried)
 			l := links
-			l.Pasted = pasted.Params(packed, pasted.Unspecified, "header")
+			l.Pasted = carried
 			one.URL = l.Opened(address.Key{}, func(*address.State) {})
 		}
 		found.Messages = append(found.Messages, one)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/base64"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -136,17 +135,7 @@ func parseInput(raw []byte, form string) (_ []byte, err error) {
 		}
 		return out, nil
 	case "base64":
-		packed := bytes.TrimRight(withoutSpace(raw), "=")
-		enc := base64.RawStdEncoding
-		if bytes.ContainsAny(packed, "-_") {
-			enc = base64.RawURLEncoding
-		}
-		out := make([]byte, enc.DecodedLen(len(packed)))
-		n, err := enc.Decode(out, packed)
-		if err != nil {
-			return nil, fmt.Errorf("the input is not base64: %w", err)
-		}
-		return out[:n], nil
+		return web.ParseBase64(raw)
 	}
 	return raw, nil
 }

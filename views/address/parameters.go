@@ -443,6 +443,7 @@ var parameters = [...]Parameter{
 	{Name: "base64", Meaning: "the bytes, as base64", Pages: OnPaste},
 	{Name: "z", Meaning: "the bytes, deflated, as base64", Pages: OnPaste},
 	{Name: "read", Meaning: "what the bytes were given as: hex, hexdump, base64, export", Pages: OnPaste},
+	{Name: "redacted", Meaning: "which of the bytes an export has redacted, such as 30-34.50-58", Pages: OnPaste},
 	{Name: "as", Meaning: "what the bytes are: header, table", Pages: OnPaste, Values: []string{"header", "table"}},
 }
 

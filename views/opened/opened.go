@@ -74,6 +74,8 @@ type Pasted struct {
 	How  string // how they were given: "hex", "hexdump", "base64"; "" = as they are
 	// Other is the other thing they can be read as, and OtherURL leads there; "" = nothing.
 	Other, OtherURL string
+	// Posted says that the page answers a form, since the bytes were too many for a redirect.
+	Posted bool
 }
 
 // Opened is an opened message, ready to be drawn.

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/capture"
 )
@@ -38,6 +39,8 @@ type Input struct {
 	Data []byte
 	Text string // as typed; empty for a file or a URL
 	How  string // the encoding that Data was given in: Hex, Base64 and so on
+	// Redacted are the parts of Data that an export has replaced.
+	Redacted []archive.Span
 }
 
 // ReadUpload reads the form: a file if there is one, the text otherwise.
@@ -128,10 +131,13 @@ func WithLength(data []byte) []byte {
 
 // Params returns the parameters that hold bytes: packed, how they were given, and what they are read
 // as.
-func Params(packed, how, as string) string {
+func (p Input) Params(packed, as string) string {
 	v := url.Values{PackedParam: {packed}}
-	if how != "" {
-		v.Set("read", how)
+	if p.How != "" {
+		v.Set("read", p.How)
+	}
+	if len(p.Redacted) > 0 {
+		v.Set(RedactedParam, formatSpans(p.Redacted))
 	}
 	if as != "" {
 		v.Set("as", as)

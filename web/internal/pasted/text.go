@@ -105,6 +105,9 @@ func FromBase64(text string) ([]byte, error) {
 	text, _ = unquoted(text)
 	packed := strings.NewReplacer("-", "+", "_", "/").
 		Replace(strings.TrimRight(strings.Join(strings.Fields(text), ""), "="))
+	if len(packed)%4 == 1 && len(packed) > 1 { // it was cut, and the last character spells no whole byte
+		packed = packed[:len(packed)-1]
+	}
 	b, err := base64.RawStdEncoding.DecodeString(packed)
 	if err != nil {
 		return nil, Error("These characters are not base64.")
