@@ -122,7 +122,7 @@ func checkRoom(t *testing.T, p pkg) {
 	bottom := []string{"fieldtable", "views/kit", "views/address", "views/facts"}
 	over := func(rooms ...string) []string { return append(slices.Clone(bottom), rooms...) }
 	rooms := map[string][]string{
-		"fieldtable/source": {},
+		"fieldtable/source": {"fieldtable/plural"},
 		"web/access":        {"fieldtable/spelled"},
 		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/actionplan", "web/internal/durable", "web/internal/readcost", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},

@@ -97,12 +97,20 @@ func (s *Server) withoutSource(
 
 func (s *Server) unopened(ctx context.Context, list func(context.Context) *queueListing, checkEach bool) (source.Unopened, error) {
 	waiting, unreadable, err := s.withoutSource(ctx, list)
-	found := source.Unopened{Closed: len(waiting)}
-	if err == nil && len(waiting) > 0 && s.cfg.Pick != nil {
-		found, err = s.cfg.Overview.Unopened(ctx, waiting, checkEach)
+	if err != nil || s.cfg.Pick == nil {
+		return source.Unopened{Closed: len(waiting), Unnamed: len(unreadable)}, err
 	}
 
-	found.Unreadable = unreadable
+	var found, others source.Unopened
+	if len(waiting) > 0 {
+		found, err = s.cfg.Overview.Unopened(ctx, waiting, checkEach)
+	}
+	if len(unreadable) > 0 && err == nil { // only those that the user may read are named
+		others, err = s.cfg.Overview.Unopened(ctx, unreadable, false)
+	}
+
+	found.Unreadable = slices.Concat(others.Asking, others.Free)
+	found.Unnamed = len(unreadable) - len(found.Unreadable)
 	return found, err
 }
 

@@ -40,10 +40,13 @@ func TestNodeCompatUnroutedDeadLettersAreNamed(t *testing.T) {
 	a.awaitText(site+"/queues", "6 more hidden by the queue")
 	end()
 
+	eventual(t, "the queue's own statistics have them, which lag behind the list", func() bool {
+		code, _, _ := runCLI(t, "", "query", a.url, "orders", "--management", a.management, "--count")
+		return code == exitIncomplete
+	})
 	accept := []string{"--accept", "redelivery-count", "--accept", "shared-queue"}
 	_, errs := a.ask(exitIncomplete, append([]string{"export", "--queue", "orders", "--out", filepath.Join(a.dir, "orders.jsonl")}, accept...)...)
 	wantSaid(t, errs, "incomplete (hidden): searched 3 of 9 messages", kept)
-	a.ask(exitIncomplete, "query", "--queue", "orders", "--count")
 	a.countsDeadLetters(exitIncomplete, 0, `queue "orders" keeps 6 hidden messages`)
 
 	for _, mode := range [][]string{nil, {"--mode", "peek"}} {
@@ -79,8 +82,9 @@ func TestNodeASearchOfAllQueuesNamesWhatAWorkerHolds(t *testing.T) {
 	a.filled("slow", nil, 50)
 	defer a.holdAll("slow", "worker", 50)()
 
-	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--queue", "orders.dlq")
+	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--queue", "orders.dlq", "--pick")
 	defer end()
+	awaitRead(t, site, 1)
 	search := site + "/s/~all/?q=i%3D7"
 	a.awaitText(search, "(50 held unacked)")
 	wantSaid(t, string(get(t, search, http.StatusOK)), "No match in the part that was searched")

@@ -10,7 +10,9 @@ type Unopened struct {
 	// Free can be read without consent, and Asking cannot. The user may open each of them.
 	Free, Asking []DeadLetterQueue
 	// Unreadable have only messages that no read can get: a client holds them, or the queue hides them.
+	// Unnamed counts more of those, which the user may not open, or which were not looked into.
 	Unreadable []DeadLetterQueue
+	Unnamed    int
 	// Closed counts those that the user may not open, and Unchecked those beyond the ones that were looked into.
 	Closed, Unchecked int
 }

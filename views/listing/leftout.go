@@ -35,7 +35,9 @@ func (l *LeftOut) StillReading() bool {
 func (l *LeftOut) lacksQueues() bool { return l != nil && (l.Unknown || l.Count() > 0) }
 
 // lacksMessages is false for nil.
-func (l *LeftOut) lacksMessages() bool { return l.lacksQueues() || (l != nil && len(l.Unreadable) > 0) }
+func (l *LeftOut) lacksMessages() bool { return l.lacksQueues() || (l != nil && l.unreadable() > 0) }
+
+func (l *LeftOut) unreadable() int { return len(l.Unreadable) + l.Unnamed }
 
 // whyUnreadable says in a few words why none of a queue's messages can be read.
 func whyUnreadable(q source.DeadLetterQueue) string {

@@ -98,14 +98,17 @@ func (r *Row) stuck() bool {
 }
 
 func (r *Row) use() string {
-	parts := []string{r.user()}
-	if r.Unacknowledged > 0 {
-		parts = append(parts, kit.Num(r.Unacknowledged)+" unacked")
+	if r.Unacknowledged == 0 {
+		return joined(r.user(), r.hidden())
 	}
-	if hidden := r.Hidden.Count(); hidden > 0 {
-		parts = append(parts, kit.Num(hidden)+" more hidden by the queue")
+	return joined(r.user(), kit.Num(r.Unacknowledged)+" unacked", r.hidden())
+}
+
+func (r *Row) hidden() string {
+	if r.Hidden.Count() == 0 {
+		return ""
 	}
-	return joined(parts...)
+	return kit.Num(r.Hidden.Count()) + " more hidden by the queue"
 }
 
 // outRate is not known where it would mislead.

@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -181,7 +182,7 @@ func (f *FoundDeadLetters) addDeadEnds(host *deadletters.VHost, several bool) {
 func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, counter *depthCounter, remedies Remedies) (toRead bool) {
 	// Copies stay for good, so reading them in every run would use up their deliveries.
 	copies := host.Roles.CopiesIn(q.Name)
-	if len(copies.Homes) > 0 && !copies.Own && (host.ReadCosts(q) || q.Type == "stream" || q.AutoDelete) {
+	if len(copies.Homes) > 0 && !copies.Own && (readCosts(q, host.Model.Broker()) || q.Type == "stream" || q.AutoDelete) {
 		note := fmt.Sprintf("Queue %q receives only twins of the dead letters in %s, so it is skipped", q.Name, quoteFirst(copies.Homes))
 		if q.Type != "stream" {
 			note = remedied(note, remedies.forCopies(host.OtherVHost, q.Name, ""))
@@ -195,6 +196,13 @@ func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, counter 
 	rule.failuresOnly = host.Roles.Of(q.Name) == routing.Ambiguous
 	f.Queues = append(f.Queues, FoundQueue{source.DeadLetterQueue{Queue: q, VHost: host.Name}, rule, counter.backlogs[q.Name]})
 	return true
+}
+
+// readCosts reports whether reading a queue uses up deliveries, or needs consent for another reason.
+func readCosts(q source.Queue, b source.Broker) bool {
+	facts := preflight.Queue{Type: q.Type}
+	facts.Complete(b)
+	return q.Counts() && (!facts.FreeRequeue || q.Obstacle.Reason != "")
 }
 
 func quoteFirst(names []string) string {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -56,13 +55,6 @@ func (w Wiring) SetRoles(queues []source.Queue) {
 		q := &queues[i]
 		q.PassesOn = w.Roles.Delays(q.Name, worksOn) || (w.Incomplete != nil && q.Delays)
 	}
-}
-
-// ReadCosts reports whether reading a queue uses up deliveries, or needs consent for another reason.
-func (w Wiring) ReadCosts(q source.Queue) bool {
-	facts := preflight.Queue{Type: q.Type}
-	facts.Complete(w.Model.Broker())
-	return q.Counts() && (!facts.FreeRequeue || q.Obstacle.Reason != "")
 }
 
 // MayHaveAny reports whether a virtual host may have a dead-letter queue, even an empty one or one with a consumer.
