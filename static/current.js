@@ -26,7 +26,7 @@ const state = perList(() => ({
   /** @type {Document | null} fetched, and not yet shown as it is */
   newer: null,
   waits: false,
-  error: "", // of the latest answer, if that was not this page
+  error: "", // why the latest request was refused
   restUntil: 0,
   heardAt: Date.now(),
   fetchedAt: Date.now(),
@@ -57,8 +57,9 @@ async function fetchPage() {
     const page = new DOMParser().parseFromString(text, "text/html");
     const next = page.getElementById("behind");
     if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) location.reload(); // not a proxy's 404: the queue is closed
-    state.error = next ? "" : (page.querySelector(".problem h1 + p")?.textContent ?? `The server answers with status ${answer.status}.`);
-    if (next) { // also with an error, which the page then has in place of its counts
+    const isOwnError = answer.headers.has("Content-Security-Policy") && answer.headers.get("Content-Type")?.startsWith("text/plain");
+    state.error = answer.ok ? "" : isOwnError ? text.trim() : `The server answers with status ${answer.status}.`;
+    if (answer.ok && next) {
       state.newer = page;
       state.url = next.dataset.url ?? "";
       state.fetched = "completes" in next.dataset ? "" : next.dataset.version; // which may be too brief to be announced

@@ -2,8 +2,12 @@ package main
 
 import (
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -136,4 +140,38 @@ func TestNodeExpiredMessagesBehindTheHeadAreSaidToHaveLeft(t *testing.T) {
 	if _, errs := a.ask(exitOK, "query", "--queue", "orders.dlq", "--format", "flat"); errs != "" {
 		t.Errorf("the second run says %q", errs)
 	}
+}
+
+func TestNodeAnOpenListOfQueuesShowsThatTheAPIFails(t *testing.T) {
+	testtier.Exhaustive(t) // it waits for two refreshes
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("orders.dlq", nil, 1)
+
+	api, err := url.Parse(a.management)
+	noError(t, err)
+	var fails atomic.Bool
+	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: api.Scheme, Host: api.Host})
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if fails.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	defer proxy.Close()
+	api.Host = proxy.Listener.Addr().String()
+
+	site, end := startPicking(t, a.url, "--management", api.String())
+	defer end()
+	user := visitOnLaptop(t, site)
+	user.open("/")
+	user.reads("#queue-lists", "orders.dlq")
+
+	fails.Store(true)
+	user.reads("#behind", "503")
+	user.picture("queues-api-fails")
+
+	a.queue("mail.dlq", nil)
+	fails.Store(false)
+	user.reads("#queue-lists", "mail.dlq")
 }
