@@ -51,6 +51,8 @@ type Status struct {
 	VHost       string
 	// Product and Version are the broker's own, from connection.start; empty: not known yet.
 	Product, Version string
+	// Cluster is the broker's name for its cluster, from connection.start; empty: none, or not known yet.
+	Cluster string
 	// FrameMax is the largest frame that was agreed upon with the broker, in octets; 0: not known.
 	FrameMax int
 	// QueueType is "classic", "quorum" or "stream"; empty: not known.
@@ -79,6 +81,8 @@ type Status struct {
 	Deleted bool
 	// RefreshCounts is set if reading again counts as a delivery of each message.
 	RefreshCounts bool
+	// OnlyMissedEarlier is set in a summary if none of its sources [Status.StillMisses] messages.
+	OnlyMissedEarlier bool
 	// UnseenOfAll is what the sources of a summary lack together; see [Status.Unseen].
 	UnseenOfAll *Unseen
 	// Management is what went wrong when the management API was asked; empty when nothing did.

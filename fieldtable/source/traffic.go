@@ -14,6 +14,19 @@ func (s Status) PartialCopy() bool {
 	return c != nil && (c.Overflowed || c.Missed > 0 || c.Skipped > 0)
 }
 
+// MissedEarlier counts the messages that passed unseen, once no more do: usually because tracing is on now.
+func (s Status) MissedEarlier() uint64 {
+	if s.Following == nil || s.Bypass() != nil || s.Copying == nil || s.Copying.Overflowed || s.Copying.Skipped > 0 {
+		return 0
+	}
+	return s.Copying.Missed
+}
+
+// StillMisses is [Unseen.Missed], unless that is only about what was [Status.MissedEarlier].
+func (s Status) StillMisses() bool {
+	return s.Unseen().Missed && s.MissedEarlier() == 0 && !s.OnlyMissedEarlier
+}
+
 // AwaitsConsent reports whether nothing is read before AcceptCount. A copy runs while its backlog waits for that.
 func (s Status) AwaitsConsent() bool { return s.Scan.Asking && s.Mode != Copy }
 

@@ -277,7 +277,7 @@ func routineRemarks(p Frame) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if missed := missedEarlier(s); missed > 0 {
+		if missed := s.MissedEarlier(); missed > 0 {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 17, "<p id=\"missed\" class=\"remark m\">At least ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

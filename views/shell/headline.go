@@ -82,7 +82,7 @@ func leavesOut(s source.Status) bool {
 
 	unread := u.Queued > 0 || u.HeldElsewhere > 0 || u.TakenMeanwhile || u.Shared || u.Sampled || u.Delayed || u.Unlisted || u.Change.Any()
 	unread = unread || u.Hidden.Count() > 0
-	missed := u.Bypassed || u.Undecoded || s.RecentGap || (u.Missed && missedEarlier(s) == 0)
+	missed := u.Bypassed || u.Undecoded || s.RecentGap || s.StillMisses()
 	return unread || missed || (u.Evicted > 0 && s.Mode == source.Peek)
 }
 

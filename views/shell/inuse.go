@@ -163,14 +163,6 @@ func copyRisk(s source.Status) string {
 	return s.Following.CopyQuestion
 }
 
-// missedEarlier counts the messages that passed unseen, once no more do: usually because tracing is on now.
-func missedEarlier(s source.Status) uint64 {
-	if s.Following == nil || s.Bypass() != nil || s.Copying == nil || s.Copying.Overflowed || s.Copying.Skipped > 0 {
-		return 0
-	}
-	return s.Copying.Missed
-}
-
 // withoutRepeats leaves out the notes that tell the log and the API what the page has its own place for.
 func withoutRepeats(s source.Status) []string {
 	if s.Following == nil {
@@ -179,7 +171,7 @@ func withoutRepeats(s source.Status) []string {
 
 	shown := map[source.NoteKind]bool{
 		source.NoteBypass:        s.Bypass() != nil,
-		source.NoteMissed:        s.Bypass() != nil || missedEarlier(s) > 0,
+		source.NoteMissed:        s.Bypass() != nil || s.MissedEarlier() > 0,
 		source.NoteUnread:        offersBacklog(s),
 		source.NoteHeldElsewhere: !s.Scan.Asking || heldByWorkers(s) > 0,
 	}

@@ -107,13 +107,18 @@ func summarizeTraffic(sum *source.Status, all []Named) {
 		} else if one.Unseen().Bypassed && !one.PartialCopy() {
 			bypassed = append(bypassed, one.shown())
 		}
-		if one.PartialCopy() {
+		if one.PartialCopy() && one.MissedEarlier() == 0 {
 			partial = append(partial, one.shown())
+		}
+		if one.PartialCopy() {
+			sum.Copying = &copies
 			copies.Skipped += one.Copying.Skipped
 			copies.Missed += one.Copying.Missed
 			copies.Overflowed = copies.Overflowed || one.Copying.Overflowed
 		}
 	}
+
+	sum.OnlyMissedEarlier = sum.Copying != nil && !slices.ContainsFunc(all, func(one Named) bool { return one.StillMisses() })
 
 	if len(sampled) > 0 {
 		sum.Notes = append(sum.Notes, "Only a sample is shown of: "+strings.Join(sampled, ", ")+".")
@@ -125,7 +130,6 @@ func summarizeTraffic(sum *source.Status, all []Named) {
 		sum.Notes = append(sum.Notes, "Messages pass unseen in: "+strings.Join(bypassed, ", ")+". Choose a "+sum.Noun()+" to see what would show them.")
 	}
 	if len(partial) > 0 {
-		sum.Copying = &copies
 		sum.Notes = append(sum.Notes, "Only a part of the traffic is copied of: "+strings.Join(partial, ", ")+".")
 	}
 }
