@@ -29,7 +29,8 @@ if (links.messages && (!source || source === "~all" || open.includes(source))) {
   if (leadsToList) back.href = links.messages;
 
   const chosen = document.querySelector(".picker summary .chosen");
-  if (chosen && source && source !== "~all") rename(chosen, source);
+  const entry = [...document.querySelectorAll(".picker nav a")].find((link) => link.getAttribute("href")?.includes(`/s/${source}/`));
+  if (chosen && source && source !== "~all") rename(chosen, entry?.textContent ?? source);
 
   leadBack();
   // A page that keeps itself current puts the server's links back.

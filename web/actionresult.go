@@ -26,7 +26,7 @@ func (s *Server) returnsOf(ctx context.Context, j *action.Job) (*action.Returns,
 
 	open := func(name string) (sources.View, bool) {
 		req, err := s.params.SelectSource(name, address.State{})
-		return req.View, err == nil
+		return req.View, err == nil && !s.isNamesake(j, name)
 	}
 	if err := acting.AwaitCount(ctx, j, open); err != nil {
 		return nil, err

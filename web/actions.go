@@ -97,13 +97,15 @@ func (s *Server) parseAction(r *http.Request, onJob bool) (params.Request, error
 }
 
 func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Request, id string) error {
-	j, err := acting.Await(r.Context(), s.cfg.Actions, id)
-	if err != nil {
-		return actionError(err)
-	}
+	j, unknown := acting.Await(r.Context(), s.cfg.Actions, id)
 	if err := respond.Resume(r.Context()); err != nil {
 		return err
 	}
+	// Beside a namesake, the page's links and its Plan again would be for that queue.
+	if unknown != nil || (j.Stage == action.Ended && s.isNamesake(&j, req.Source)) {
+		return s.serveForgottenJob(w, r, id)
+	}
+
 	p, err := s.jobPage(r, req, &j)
 	if err != nil {
 		return err
@@ -162,7 +164,7 @@ func (s *Server) serveActivity(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	p := actions.Activity{Frame: s.frame(&req)}
+	p := actions.Activity{Frame: s.frame(&req), Job: r.URL.Query().Get("id")}
 	p.Title = "Activity"
 	acting.DescribeActivity(s.cfg.Actions.Journal, req.View, func(id string) string { return causeTitle(r.Context(), req, id) }, &p)
 	return s.render(w, r, http.StatusOK, actions.ActivityDocument(p))

@@ -38,8 +38,11 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 			p.Cause = causeOf(f)
 		}
 	}
+	if p.Sources, err = holdingCause(r.Context(), req, req.Cause, req.Left || p.Gone); err != nil {
+		return nil, err
+	}
 	if p.Plans {
-		p.Actions = s.actionsOn(req.Cause)
+		p.Actions = s.actionsOn(req.View, req.Cause)
 	}
 	if !r.URL.Query().Has("cols") {
 		err = req.SetColumns(causeColumns(p, req.Columns))
@@ -131,15 +134,24 @@ func limitedStack(f *query.Failure) []query.StackPart {
 	return parts
 }
 
-// actionsOn returns the latest entries of the journal that selected messages by a cause.
-func (s *Server) actionsOn(cause string) (list []failures.Action) {
+// actionsOn returns the latest entries of the journal that selected messages of the queues of v by a cause. A cause has
+// the same id wherever the same code fails.
+func (s *Server) actionsOn(v sources.View, cause string) (list []failures.Action) {
 	const most = 10
 	records, _ := action.List(s.cfg.Actions.Journal) // headerglass journal names what cannot be read
 	for _, r := range slices.Backward(records) {
 		if !strings.Contains(r.Filter, sources.OfCause(cause)) || len(list) == most {
 			continue
 		}
+		from, match := v.SourceAt(r.Place())
+		if !match.Same() {
+			continue
+		}
+
 		a := failures.Action{ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Started: r.Started}
+		if _, single := v.Single(); !single {
+			a.Remarks = append(a.Remarks, "from "+v.Label(from))
+		}
 		for _, edit := range r.Edits {
 			name, _, _ := strings.Cut(edit, `"`) // the value may be one that the page redacts
 			a.Remarks = append(a.Remarks, strings.TrimSpace(name))

@@ -18,9 +18,6 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// nameQualifier ends the name of a source whose plain name was taken.
-var nameQualifier = regexp.MustCompile(`-[0-9a-f]{8}$`)
-
 // resumablePath matches the pages of a source that a user returns to after opening it again.
 var resumablePath = regexp.MustCompile(`^/(m/\d+|failures|kinds|actions)?$`)
 
@@ -39,11 +36,12 @@ func pageOfSource(given string) string {
 	return strings.TrimSuffix(path, "/")
 }
 
-// isSearch reports whether a result of pageOfSource has a filter.
+// isSearch reports whether a result of pageOfSource has a filter, or is for several queues.
 func isSearch(page string) bool {
 	_, query, _ := strings.Cut(page, "?")
 	values, _ := url.ParseQuery(query)
-	return values.Has("q") || values.Has("filter")
+	places, _ := address.ParsePlaces(values)
+	return values.Has("q") || values.Has("filter") || len(places) > 1
 }
 
 // isOpen reports whether the one source of req has not been closed since req was parsed.
@@ -81,6 +79,10 @@ func (s *Server) offerToOpen(r *http.Request) *kit.Problem {
 	then := pageOfSource("/" + below)
 
 	found := s.queuesOfSource(r.Context(), name)
+	if len(found) > 0 && sources.Name(found[0].Name) != name {
+		offer.Title = sources.WithoutSuffix(name) + " is not open"
+	}
+
 	switch {
 	case len(found) == 0:
 		offer.Msg = "The broker lists no queue of this name."
@@ -116,7 +118,7 @@ func (s *Server) queuesOfSource(ctx context.Context, name string) []source.Queue
 		return guess
 	}
 
-	stem := nameQualifier.ReplaceAllString(name, "")
+	stem := sources.WithoutSuffix(name)
 	return slices.DeleteFunc(all, func(q source.QueueInVHost) bool {
 		derived := sources.Name(q.Name)
 		return derived != name && derived != stem

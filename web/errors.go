@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/api"
@@ -34,6 +36,7 @@ var (
 	errBodyPrefix   = errors.New("web: only a prefix of the body was kept")
 	errBodyRedacted = errors.New("web: the body was redacted")
 	errHeaderPrefix = errors.New("web: only a prefix of the content header was kept")
+	errStaleCopy    = errors.New("web: a part of a message that was read again")
 	errMethod       = errors.New("web: method not allowed")
 	errNoExports    = errors.New("web: exports are switched off")
 	errURLTooLong   = errors.New("web: request target too long")
@@ -69,6 +72,14 @@ type shownError struct {
 }
 
 func (e *shownError) Unwrap() error { return e.error }
+
+// problemError has its own title and offers on the error page.
+type problemError struct {
+	error
+	problem kit.Problem
+}
+
+func (e *problemError) Unwrap() error { return e.error }
 
 // failure is an error as its two readers need it: Msg is one plain sentence
 // for the browser, Err the cause for the log.
@@ -115,14 +126,16 @@ func (s *Server) statusTable() []struct {
 			"This message has been evicted to free memory for newer ones."},
 		{sources.ErrNoSource, http.StatusNotFound,
 			"No source has this name. With several sources, the URL of a message includes its source."},
+		{errPlace, http.StatusNotFound, "The queue of this link is not open here."},
 		{archive.ErrNotYet, http.StatusNotFound, "No message has this number yet."},
 		{errNotAlike, http.StatusNotFound, "No stored message has the same exchange and routing key."},
 		{errNoHeaders, http.StatusNotFound,
 			"This message has no headers property, so there is no field table to download."},
 		{errBodyPrefix, http.StatusConflict,
-			"Only a prefix of this body was stored, so it cannot be downloaded as delivered."},
+			"Only a prefix of this body is stored, so it cannot be downloaded as delivered. The rest was over the limit, or has made room for newer messages."},
 		{errMoreCut, http.StatusConflict,
 			"This download would lack parts of its bodies; set the parameter cut=any to get it all the same, or use headerglass export."},
+		{errStaleCopy, http.StatusConflict, "The queue was read again since this page was loaded: load it again, and copy from there."},
 		{errBodyRedacted, http.StatusConflict, "This body was removed by redaction, so it cannot be downloaded."},
 		{errHeaderPrefix, http.StatusConflict,
 			"Only a prefix of this content header was stored, so it cannot be downloaded as delivered."},
@@ -246,6 +259,9 @@ func (s *Server) failureOf(err error) failure {
 
 const retryAfterSeconds = 2
 
+// reasonHeader has the sentence of an error for HEAD, with which a page asks why its download has failed.
+const reasonHeader = "Headerglass-Reason"
+
 // handler is a route's function. Before it has written anything it may
 // return an error, which becomes a status and a sentence.
 type handler = respond.Handler
@@ -297,6 +313,9 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, err error) {
 	noStore(h)
 	if f.RetryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.RetryAfter))
+	}
+	if r.Method == http.MethodHead {
+		h.Set(reasonHeader, url.PathEscape(f.Msg))
 	}
 	if f.Status == http.StatusMethodNotAllowed {
 		found, _ := s.route(r)

@@ -54,6 +54,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 
 	var groups []failures.Group
 	for _, c := range found.ByCause() {
+		c.Value = labelledValue(&req, c.Value)
 		groups = append(groups, groupOf(&c))
 	}
 	for i, g := range failures.Fold(groups) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/web/internal/params"
 )
 
 // visibleLabels escapes the labels of sources in place, since a queue's name may have invisible characters.
@@ -23,4 +24,12 @@ func labelledSeries(series []query.Series, labels map[string]string) []query.Ser
 		series[i].Text = cmp.Or(labels[one.Text], one.Text)
 	}
 	return series
+}
+
+// labelledValue is for failures that are grouped by source.
+func labelledValue(req *params.Request, value string) string {
+	if req.Query.By == nil || req.Query.By.String() != "$source" {
+		return value
+	}
+	return req.View.Label(value)
 }

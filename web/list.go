@@ -57,7 +57,8 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 func (s *Server) pageAround(r *http.Request, req params.Request, selected archive.Message) (p views.Page, err error) {
 	var current shell.Current
 	if req.Cause != "" {
-		current = s.keepCurrent(&req, s.links(&req).Latest())
+		links := s.links(&req)
+		current = s.keepCurrent(&req, links.PlacedAlone(links.Latest())) // the tab may stay open across a restart
 	}
 	if p.Cause, err = s.causePage(r, &req); err != nil {
 		return p, err

@@ -32,6 +32,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 		OnlyQueues:         s.sources.OnlyQueues(),
 		Heartbeat:          s.cfg.Pick != nil,
 		PlanCountsDelivery: s.cfg.Actions != nil && acting.PlanCountsDelivery(req.View),
+		Qualifier:          req.View.Qualifier(),
 		NoFailures:         s.failed.None(req.View),
 		Holds:              acting.Holds(s.cfg.Actions, req.View, s.base),
 
@@ -59,12 +60,17 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	}
 	q.Local = params.LocalZone(r)
 	req := params.Request{State: q, View: s.params.Sources.View()}
-	if selected, err := s.params.Select(r, q); err == nil {
+	if errors.Is(f.Err, errPlace) { // the name in the URL may be that of another queue
+		req, _ = s.params.SelectSource(s.nameOfAll(), address.State{Local: q.Local})
+	} else if selected, err := s.params.Select(r, q); err == nil {
 		req = selected
 	}
 	frame, problem := s.frame(&req), s.problem(req.View, f, req.Location())
 	if errors.Is(f.Err, sources.ErrNoSource) {
 		problem = cmp.Or(s.offerToOpen(r), problem)
+	}
+	if own, ok := errors.AsType[*problemError](f.Err); ok {
+		problem = &own.problem
 	}
 	if lacksMessage(f.Err) {
 		problem.URL = frame.Links.MessageList()
@@ -215,8 +221,14 @@ func (s *Server) overview() []listing.Source {
 func (s *Server) links(req *params.Request) address.Links {
 	state := req.State
 	state.Before = cmp.Or(req.SortedPage, state.Before)
+	shown := req.View.SourceNames()
+	if req.Source != "" { // the page of a job outlasts its source, and then has the view of the others
+		shown = []string{req.Source}
+	}
+
 	return address.Links{
 		Base: s.base, Source: req.Source, State: state, Scope: req.Scope, Labels: visibleLabels(s.sources.Labels()),
+		PlaceOf: s.sources.LinkedPlace, Shown: shown,
 		HomeRedirects: s.cfg.FirstMessages != "" || s.cfg.FirstFailures != "" || s.cfg.OfDeadLetters,
 	}
 }

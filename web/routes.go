@@ -135,6 +135,7 @@ func (s *Server) routes() []route {
 			on:      address.OnActions, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
 		{path: address.PathActivity, role: operator,
 			answers: "The actions in the journal, each with a form that restores it",
+			also:    []address.Parameter{{Name: "id", Meaning: "only the entries of this action of the page, from any run"}},
 			get:     s.serveActivity, work: 2 << 20},
 		{path: "/api/actions", role: operator, postRole: operator, scoped: true,
 			answers: "The latest redrives, moves, deletes and restores, and the token that a POST to this route needs",
@@ -288,6 +289,9 @@ func (s *Server) newRouter() http.Handler {
 	r.MethodNotAllowed(s.handle(func(http.ResponseWriter, *http.Request) error { return errMethod }))
 	for _, one := range withSources(s.routes()) {
 		s.surface[one.path] = one
+		if one.scoped {
+			one.get = s.followPlaces(one.get)
+		}
 		turns := s.pages
 		if one.long {
 			turns = s.long

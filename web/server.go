@@ -54,6 +54,8 @@ type Config struct {
 	Primary bool
 	// BrokerHost is the host and port of the broker whose queues are listed.
 	BrokerHost string
+	// Reach is set if Queues is. Without it, a link cannot offer to open its queue.
+	Reach *Reach
 	// FirstFailures names a source whose failures a browser is shown first. Empty: the sources decide.
 	FirstFailures string
 	// FirstMessages likewise names a source whose list is shown first.
@@ -247,6 +249,7 @@ func New(cfg Config) (*Server, error) {
 		Notes:       cfg.Notes,
 		Incomplete:  cfg.Incomplete,
 		Searching:   cfg.Searching,
+		ListsVHosts: s.listsVHosts,
 		Queries:     budget.NewLimiter(cfg.MaxQueries, queryWait),
 		WholeBodies: wholeBodies,
 		Budget:      cfg.QueryBudget,

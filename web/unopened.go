@@ -61,6 +61,7 @@ func (s *Server) leftOut(r *http.Request, req *params.Request) (*listing.LeftOut
 	}
 
 	left.Picks = s.cfg.Pick != nil
+	left.SeveralVHosts = s.listsVHosts()
 	for _, name := range s.sources.Names() {
 		if one, err := req.View.Alone(name); err == nil {
 			left.Open = append(left.Open, listing.Source{Name: name, Status: one.Status()})
@@ -139,7 +140,7 @@ func (s *Server) unopenedPage(w http.ResponseWriter, r *http.Request, failed err
 
 	frame := s.frame(&req)
 	frame.Title = queues.ChoiceTitle
-	choice := queues.Choice{Unopened: found, Unlisted: unlisted != nil}
+	choice := queues.Choice{Unopened: found, Unlisted: unlisted != nil, SeveralVHosts: s.listsVHosts()}
 	if failed == nil {
 		failed = unlisted
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
@@ -21,6 +22,8 @@ type Choice struct {
 	// Queue is empty unless a source of the list peeks. QueueNames are those that have matches.
 	Queue      string
 	QueueNames []string
+	// QueueQualifier is as shell.Frame.Qualifier, for Queue.
+	QueueQualifier string
 	// TrialWait is how long a trial watches by default.
 	TrialWait time.Duration
 	// Filter is that of the list, with its time range. Matches counts its messages.
@@ -81,6 +84,8 @@ type Job struct {
 	Undecided bool
 	// From has the queues that the messages are in, and Brokers where those are.
 	From, Brokers []string
+	// Places are the queues that its summary links to.
+	Places []source.Place
 
 	// Selection has the links with the filter that chose the messages. Those of the frame are without it.
 	Selection *address.Links
@@ -147,11 +152,11 @@ func (c *Choice) heading() shell.Heading {
 	case c.Queue == "":
 		return h
 	case c.OnlySeq != 0:
-		h.Note = "message " + kit.Num(c.OnlySeq) + " of queue " + c.Queue
+		h.Note = "message " + kit.Num(c.OnlySeq) + " of queue " + c.Queue + c.QueueQualifier
 	case len(c.QueueNames) > 1:
 		h.Title, h.Note = "Redrive", kit.Plural(c.Matches, "message")+" of "+kit.Plural(len(c.QueueNames), "queue")
 	default:
-		h.Note = kit.Plural(c.Matches, "message") + " of queue " + c.Queue
+		h.Note = kit.Plural(c.Matches, "message") + " of queue " + c.Queue + c.QueueQualifier
 	}
 	if c.Incomplete && c.Matches > 0 {
 		h.Note = "at least " + h.Note

@@ -155,6 +155,9 @@ func (j *Job) handover() []string {
 		what = capital(j.Verb) + ": " + j.result() + queuePhrase(" from ", j.From) + queuePhrase(" to ", j.Targets)
 	}
 	lines := []string{what + ", finished " + at(j.Finished)}
+	if len(j.Brokers) > 0 {
+		lines = append(lines, "On "+strings.Join(j.Brokers, "; "))
+	}
 	if j.Error != "" {
 		lines = append(lines, j.Error)
 	}

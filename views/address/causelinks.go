@@ -48,7 +48,13 @@ func (l Links) Cause(id string) string {
 	if s.Clock == ClockEvent && s.From.IsZero() && s.To.IsZero() {
 		s.Clock = "" // the default of that page
 	}
-	return l.url(l.list(PathList), s)
+	return l.PlacedAlone(l.url(l.list(PathList), s))
+}
+
+// CauseIn is Cause for the queues of these sources, even on the page of all.
+func (l Links) CauseIn(id string, sources []string) string {
+	l.Shown = nil
+	return l.Placed(l.Cause(id), sources...)
 }
 
 // Converting is the page of actions for the matches of a filter, with a change of a header filled in.
@@ -71,6 +77,9 @@ func (l Links) ActionsOn(k Key) string { return WithParameter(l.Actions(), "m", 
 
 // Activity is the page of the journal.
 func (l Links) Activity() string { return l.Base + PathActivity }
+
+// ActivityOf is that page with only the entries of one job.
+func (l Links) ActivityOf(job string) string { return WithParameter(l.Activity(), "id", job) }
 
 // Releasing is the target of the form that releases the queue, and leads back to the page of actions.
 func (l Links) Releasing() string { return l.queueForm(l.State, OnActions) }

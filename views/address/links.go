@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // Links builds every URL of a page from where the explorer is mounted and what the page shows.
@@ -35,6 +36,9 @@ type Links struct {
 	Layout string
 	// Labels has what a page calls a source, by its name in URLs, where the two differ.
 	Labels map[string]string
+	// Shown names the sources of the page. PlaceOf returns the zero Place for one that is at no broker, and may be nil.
+	Shown   []string
+	PlaceOf func(name string) source.Place
 }
 
 // sourcePath is what the paths of a source's own pages begin with.
@@ -313,7 +317,10 @@ func (l Links) Message(k Key) string { return l.Messages()(k) }
 
 // Permalink is a message by itself, to be passed on: it is this one or none, also when the explorer
 // has been started again and the number means another message.
-func (l Links) Permalink(k Key) string { return stamped(l.Base+messagePath(k), k) }
+func (l Links) Permalink(k Key) string {
+	l.State.Q = ""
+	return l.placedKey(stamped(l.Base+messagePath(k), k), k)
+}
 
 // Messages is Message for many messages.
 func (l Links) Messages() func(k Key) string {
@@ -322,8 +329,8 @@ func (l Links) Messages() func(k Key) string {
 	q.Full = full
 	// A message of a source stands beside the list of that source, or of all.
 	var states [2]string
-	for i, source := range []string{"", "any"} {
-		l.message(&q, Key{Source: source})
+	for i, name := range []string{"", "any"} {
+		l.message(&q, Key{Source: name})
 		states[i] = question(q.Encode())
 	}
 	return func(k Key) string {
@@ -331,7 +338,7 @@ func (l Links) Messages() func(k Key) string {
 		if k.Source != "" {
 			state = states[1]
 		}
-		return stamped(l.Base+messagePath(k)+state, k)
+		return l.placedKey(stamped(l.Base+messagePath(k)+state, k), k)
 	}
 }
 
@@ -438,7 +445,9 @@ func (l Links) KindsFields(without ...string) [][2]string {
 func (l Links) Views() string { return l.urlOn(l.list(PathViews), l.State.fromStart(), OnViews) }
 
 // Saved is a list to come back to: the newest page with what OnViews pages take.
-func (l Links) Saved() string { return l.urlOn(l.list(PathList), l.State.fromStart(), OnViews) }
+func (l Links) Saved() string {
+	return l.Placed(l.urlOn(l.list(PathList), l.State.fromStart(), OnViews), l.Shown...)
+}
 
 // Watches is what the watches have counted, as JSON.
 func (l Links) Watches() string { return l.Base + PathWatches }

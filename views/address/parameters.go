@@ -426,6 +426,11 @@ var parameters = [...]Parameter{
 	{Name: "more", Meaning: "1: 64 KiB of the body in place of 4 KiB", Pages: OnMessage, Values: []string{"1"}},
 	{Name: Fingerprint, Meaning: "the fingerprint of the linked message, which finds it under another number", Pages: OnMessage | OnMessageJSON},
 	{Name: Seen, Meaning: "with f: when the message was read, which tells it from those that look the same", Pages: OnMessage | OnMessageJSON},
+	{
+		Name: PlaceParameter, Meaning: "the queues of a kept link, as CLUSTER/HOSTS/VHOST/NAME; they overrule the source in the path",
+		Pages: OnList | OnMessage | onActions, Repeats: true,
+	},
+	{Name: NamedParameter, Meaning: "with place: what $source called each of these queues", Pages: OnList | OnMessage},
 	{Name: "run", Meaning: "the id of the server run that rendered the page", Pages: OnFeed},
 	{Name: "m", Meaning: "a message to compare", Pages: OnCompare, Repeats: true},
 	{Name: "of", Meaning: "the source of the messages that are named by a number alone", Pages: OnCompare},

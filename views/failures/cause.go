@@ -18,6 +18,8 @@ type CausePage struct {
 	Axis query.Axis
 	// Stack is that of the latest message.
 	Stack []query.StackPart
+	// Sources names those that have its messages.
+	Sources []string
 	// Actions are those that were taken on its messages, the latest first.
 	Actions []Action
 	// Acts is set if its queues can be acted on, and Plans if this user may do that on the page.

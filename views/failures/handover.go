@@ -16,7 +16,9 @@ func (p *CausePage) handover(f *shell.Frame) []string {
 
 	h := p.heading(f)
 	if f.Broker.Sources <= 1 && f.Broker.Name != "" {
-		h.Note += " · in " + f.Broker.Name
+		h.Note += " · in " + f.ShownName()
+	} else if len(p.Sources) > 0 {
+		h.Note += " · in " + p.sourceLabels(f.Links)
 	}
 	lines := []string{string(kit.Clip([]byte(h.Title), longestTitle)), h.Note, lead(p, newClock(f)).String()}
 	if f.Broker.Unseen().Any() {
@@ -33,6 +35,19 @@ func (p *CausePage) handover(f *shell.Frame) []string {
 	return append(lines, "Filter: "+query.KindValue{Text: p.ID, Set: true}.Filter("$failure.cause"))
 }
 
+func (p *CausePage) sourceLabels(links address.Links) string {
+	const mostNamed = 5
+
+	var labels []string
+	for _, name := range p.Sources[:min(len(p.Sources), mostNamed)] {
+		labels = append(labels, links.Label(name))
+	}
+	if more := len(p.Sources) - mostNamed; more > 0 {
+		labels = append(labels, "and "+kit.Num(more)+" more")
+	}
+	return strings.Join(labels, ", ")
+}
+
 func (p *CausePage) sharedPhrase(v *query.SharedValue) string {
 	const longestValue = 120
 
@@ -47,7 +62,7 @@ func (p *CausePage) sharedPhrase(v *query.SharedValue) string {
 func (p *CausePage) handoverLink(f *shell.Frame) string {
 	links := f.Links
 	links.State = address.State{Zone: links.State.Zone, Dialect: links.State.Dialect, Left: links.State.Left || p.Gone}
-	return links.Cause(p.ID)
+	return links.CauseIn(p.ID, p.Sources)
 }
 
 // String returns the text without its marks.

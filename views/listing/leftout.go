@@ -14,6 +14,8 @@ const mostNamed = 5
 
 // LeftOut is what a search of all queues has not covered.
 type LeftOut struct {
+	// SeveralVHosts says that the page covers more than one.
+	SeveralVHosts bool
 	source.Unopened
 	// Unknown is set if the broker has not told its queues in time.
 	Unknown bool
@@ -86,10 +88,9 @@ func (l *LeftOut) ofThem(n int, atLeast bool) string {
 	return kit.Num(n) + " of them"
 }
 
-// label tells apart queues of one name in several virtual hosts.
+// label names the virtual host if the page covers several.
 func (l *LeftOut) label(q source.DeadLetterQueue) string {
-	namesake := func(other source.DeadLetterQueue) bool { return other.Name == q.Name && other.VHost != q.VHost }
-	if slices.ContainsFunc(l.Asking, namesake) || slices.ContainsFunc(l.Unreadable, namesake) {
+	if l.SeveralVHosts || slices.ContainsFunc(l.Asking, func(other source.DeadLetterQueue) bool { return other.VHost != q.VHost }) {
 		return q.Name + " in " + q.VHost
 	}
 	return q.Name

@@ -814,7 +814,7 @@ func row(r Row, l *List, selected bool, zone *time.Location, message func(addres
 			return templ_7745c5c3_Err
 		}
 		if l.Checkboxes {
-			templ_7745c5c3_Err = checkbox(r.Key(), r.CheckboxValue).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = checkbox(r.Key(), r.SourceLabel, r.CheckboxValue).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -12,6 +12,8 @@ const ChoiceTitle = "Choose queues to search"
 
 // Choice is the page that offers the queues which a search has left out.
 type Choice struct {
+	// SeveralVHosts says that the explorer covers more than one.
+	SeveralVHosts bool
 	source.Unopened
 	// Unlisted is set if the broker has not told its queues.
 	Unlisted bool
@@ -40,7 +42,7 @@ func kindOf(q source.DeadLetterQueue) string {
 // inVHost follows a queue's name if the page has queues of several virtual hosts.
 func (c Choice) inVHost(q source.DeadLetterQueue) string {
 	elsewhere := func(other source.DeadLetterQueue) bool { return other.VHost != q.VHost }
-	if slices.ContainsFunc(c.Free, elsewhere) || slices.ContainsFunc(c.Asking, elsewhere) {
+	if c.SeveralVHosts || slices.ContainsFunc(c.Free, elsewhere) || slices.ContainsFunc(c.Asking, elsewhere) {
 		return " in " + q.VHost
 	}
 	return ""

@@ -33,6 +33,8 @@ type Frame struct {
 	NoFailures bool
 	// SourceNames has all sources, if there can be several.
 	SourceNames []string
+	// Qualifier follows the name of the page's only queue where that alone is ambiguous, as in " in staging".
+	Qualifier string
 	// OnlyQueues says that all sources are queues, also those that the page does not show.
 	OnlyQueues bool
 	// Heartbeat says that sources are stopped or closed unless their open pages report to the server.
@@ -57,6 +59,9 @@ const (
 	SectionQueues    Section = "queues"
 	SectionViews     Section = "views"
 )
+
+// ShownName is what the page calls its source, or their number.
+func (p Frame) ShownName() string { return p.Broker.Name + p.Qualifier }
 
 // SourceNoun is what the page calls each of the sources: "queue" or "source".
 func (p Frame) SourceNoun() string { return source.Status{OfQueue: p.OnlyQueues}.Noun() }

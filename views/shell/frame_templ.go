@@ -281,9 +281,9 @@ func skipTo(p Frame, view string) templ.SafeURL {
 func pageTitle(p Frame) string {
 	title := p.Title
 	if title == "" {
-		title = p.Broker.Name
+		title = p.ShownName()
 	} else if p.Broker.Name != "" {
-		title += " · " + p.Broker.Name
+		title += " · " + p.ShownName()
 	}
 	if title == "" {
 		return "headerglass"

@@ -31,7 +31,7 @@ func navigation(p Frame) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		if len(p.SourceNames) > 1 {
+		if len(p.SourceNames) > 1 || (len(p.SourceNames) == 1 && p.Qualifier != "") {
 			templ_7745c5c3_Err = sourceMenu(p).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -270,7 +270,7 @@ func sourceMenu(p Frame) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		name := cmp.Or(p.Links.Label(p.Links.Source), p.Broker.Name)
+		name := cmp.Or(p.Links.Label(p.Links.Source), p.ShownName())
 		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 21, "<summary title=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err

@@ -17,6 +17,7 @@
 package action
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -113,6 +114,7 @@ type Request struct {
 	listRules listRules
 	censor    *censor
 	onPage    bool
+	job       string
 }
 
 func (r *Request) openJournal() journal.Journal {
@@ -126,6 +128,8 @@ func (r *Request) openJournal() journal.Journal {
 type Part struct {
 	// Name is what the report calls it if it cannot be opened.
 	Name string
+	// Label replaces Name in sentences, unless it is empty.
+	Label string
 	// Open connects to its broker. It is called for the plan, and again whenever the queue is needed after that
 	// broker was closed.
 	Open func(context.Context) (b Broker, queue string, err error)
@@ -134,6 +138,8 @@ type Part struct {
 	ID     string
 	Leave  func(archive.Message) (why string)
 }
+
+func (p *Part) label() string { return cmp.Or(p.Label, p.Name) }
 
 // UsageError is a request that cannot be meant.
 type UsageError string

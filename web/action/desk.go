@@ -116,6 +116,7 @@ func (d *Desk) listRulesOf(r *Request) listRules {
 func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (Report, error) {
 	r.Journal, r.ConfirmRest = d.Journal, true
 	r.onPage = true
+	r.job = j.ID
 	progress, before := 0, 0 // what was dealt with in all, and before the current plan
 	r.Progress = func(done int) {
 		progress = done

@@ -31,7 +31,7 @@ func (j *job) conflict(parts []SourcePart) error {
 	if j.Stage == Planned {
 		doing = "waits for confirmation"
 	}
-	return busyError(fmt.Sprintf("a %s of %s by %s %s; try again when it has ended", j.Verb, parts[at].Source, userLabel(j.user, j.userName), doing))
+	return busyError(fmt.Sprintf("a %s of %s by %s %s; try again when it has ended", j.Verb, parts[at].label(), userLabel(j.user, j.userName), doing))
 }
 
 // planningAlready returns the job that is reading the queues for the same form of the same user, as after a double click.

@@ -43,6 +43,9 @@ type Job struct {
 
 	// Sources has all that it acts on; Source is the first.
 	Sources []string
+	// Places and labels have an entry for each of Sources.
+	Places []source.Place
+	labels []string
 	// Total, Summary, Targets and Rows are those of the first plan.
 	Total            int
 	Summary, Targets []string
@@ -103,6 +106,8 @@ func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	}
 	for _, part := range parts {
 		j.Sources = append(j.Sources, part.Source)
+		j.Places = append(j.Places, part.Place)
+		j.labels = append(j.labels, part.label())
 		j.Queues = append(j.Queues, actionplan.Tally{Label: part.Source})
 	}
 	return j
@@ -132,7 +137,7 @@ func (j *job) show(p *Plan) {
 	j.Targets = j.censor.names(p.Targets)
 	j.Queues = slices.Clone(j.Queues) // earlier copies of the Job share it
 	for _, q := range p.Queues {
-		tally := &j.Queues[slices.Index(j.Sources, q.Label)]
+		tally := &j.Queues[slices.Index(j.labels, q.Label)]
 		tally.Planned = q.Count
 		tally.Skipped = q.Skipped.Total
 		tally.Targets = j.censor.names(q.Targets())

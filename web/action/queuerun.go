@@ -40,7 +40,7 @@ func newQueueRun(r Request, part Part, shared *common) *queueRun {
 	q := &queueRun{common: shared, part: part}
 	q.preparer = &preparer{Request: &r, lookup: &lookup{asksForBCC: r.onPage}}
 	q.learned = shared.headrooms
-	q.outcome.Label = part.Name
+	q.outcome.Label = part.label()
 	return q
 }
 
@@ -73,7 +73,7 @@ func (q *queueRun) makePlan(ctx context.Context) error {
 		return err
 	}
 
-	q.plan.Label = q.part.Name
+	q.plan.Label = q.part.label()
 	q.outcome.Name, q.outcome.VHost = q.plan.Name, q.plan.VHost
 	q.outcome.Refused, q.outcome.Skipped = q.plan.Refused, q.plan.Skipped
 	q.outcome.Overdue = q.plan.Overdue
@@ -114,7 +114,7 @@ func (q *queueRun) setAside(ctx context.Context) error {
 		}
 		if h.countsDeliveries() {
 			q.plan.Warnings = append(q.plan.Warnings, fmt.Sprintf("%q is a quorum queue, and is read twice: "+
-				"before RabbitMQ 4.3, each message that stays in it uses 2 of its deliveries.", q.part.Name))
+				"before RabbitMQ 4.3, each message that stays in it uses 2 of its deliveries.", q.part.label()))
 		}
 	}
 
@@ -125,7 +125,7 @@ func (q *queueRun) setAside(ctx context.Context) error {
 func (q *queueRun) leaveOut(ctx context.Context, why error) {
 	q.finish(ctx, why)
 	q.err = nil
-	q.plan = &queuePlan{Queue: actionplan.Queue{Label: q.part.Name, LeftOut: why.Error(), Partial: true}}
+	q.plan = &queuePlan{Queue: actionplan.Queue{Label: q.part.label(), LeftOut: why.Error(), Partial: true}}
 }
 
 // resume holds the queue again if it was set aside, and takes the messages that are gone out of its plan.
@@ -166,7 +166,7 @@ func (q *queueRun) begin(ctx context.Context) error {
 
 	var err error
 	if q.Verb == Restore {
-		q.record.Runs = append(q.record.Runs, Result{Verb: Restore, User: q.User, UserName: q.UserName, Error: interruptedRun})
+		q.record.Runs = append(q.record.Runs, Result{Verb: Restore, User: q.User, UserName: q.UserName, Error: interruptedRun, Job: q.job})
 		err = q.entry.Save(&q.record)
 	} else {
 		q.record.Planned = q.plan.Count
@@ -230,7 +230,7 @@ func (q *queueRun) closeEntry() {
 func (q *queueRun) result() Result {
 	o := &q.outcome
 	result := Result{
-		Verb: q.Verb, User: q.User, UserName: q.UserName, Ended: time.Now(),
+		Verb: q.Verb, User: q.User, UserName: q.UserName, Ended: time.Now(), Job: q.job,
 		Done: o.Done, Failed: o.Refused.Total + o.Failed.Total, Lines: o.Lines(string(q.Verb)),
 	}
 	if q.err != nil {

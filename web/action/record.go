@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
@@ -27,6 +28,8 @@ type Record struct {
 	To      string   `json:"to,omitempty"`
 	Edits   []string `json:"edits,omitempty"`
 	Limit   int      `json:"limit,omitempty"`
+	// Job is the id in the page's links to the action. It is empty for a command's, and in older journals.
+	Job string `json:"job,omitempty"`
 	// Plan is the same for the actions that one confirmation took on several queues.
 	Plan string `json:"plan,omitempty"`
 	// Queues names all queues of that plan.
@@ -60,6 +63,18 @@ type Result struct {
 	Error  string    `json:"error,omitempty"`
 	// UserName is a readable name, if User is an opaque id.
 	UserName string `json:"user_name,omitempty"`
+	// Job is as in Record.
+	Job string `json:"job,omitempty"`
+}
+
+// Place is the queue that the action has taken its messages from.
+func (r *Record) Place() source.Place {
+	return source.Place{Cluster: r.Cluster, Hosts: r.Broker, VHost: r.VHost, Name: r.Queue}
+}
+
+// IsOfJob reports whether the page's job with this id was the action, or a restore of it.
+func (r *Record) IsOfJob(id string) bool {
+	return id != "" && (r.Job == id || slices.ContainsFunc(r.Runs, func(run Result) bool { return run.Job == id }))
 }
 
 // UserLabel says who took the action, for people to read.
@@ -80,7 +95,7 @@ func newRecord(r *Request, b Broker) Record {
 	address, vhost := b.Location()
 	record := Record{
 		Format: journal.Format, Verb: r.Verb, User: r.User, UserName: r.UserName, Broker: address,
-		VHost: vhost, Queue: r.Queue, To: r.To, Edits: r.Edits.words(), Limit: r.Limit,
+		VHost: vhost, Queue: r.Queue, To: r.To, Edits: r.Edits.words(), Limit: r.Limit, Job: r.job,
 	}
 	if r.Filter != nil {
 		record.Filter = r.Filter.String()

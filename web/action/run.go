@@ -241,7 +241,7 @@ func (r *run) failures(whole error) error {
 	var own []error
 	for _, q := range r.queues {
 		if q.err != nil && !errors.Is(q.err, whole) {
-			own = append(own, fmt.Errorf("queue %q: %w", q.part.Name, q.err))
+			own = append(own, fmt.Errorf("queue %q: %w", q.part.label(), q.err))
 		}
 	}
 	switch {

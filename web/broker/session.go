@@ -200,7 +200,8 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		s.leave(false)
 		return e
 	}
-	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
+	greeting := s.conn.Properties
+	c.status.greeted(text(greeting, "product"), text(greeting, "version"), text(greeting, "cluster_name"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
 	s.settleIn()
 	s.awaitProbeChannels(ctx)

@@ -80,10 +80,11 @@ func (t *tracker) connecting() {
 	t.s.NextAttempt = time.Time{}
 }
 
-func (t *tracker) greeted(product, version string, frameMax int) {
+func (t *tracker) greeted(product, version, cluster string, frameMax int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.s.Product, t.s.Version, t.s.FrameMax = product, version, frameMax
+	t.s.Cluster = cluster
 }
 
 // habits notes what reading does at this broker.

@@ -3,12 +3,13 @@ package history
 import (
 	"crypto/sha256"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // Origin identifies a source: a broker, a virtual host, and a queue or an exchange. A relay has a
@@ -28,22 +29,7 @@ func (o Origin) Same(other Origin) bool {
 		slices.ContainsFunc(o.Nodes, other.hasNode)
 }
 
-func (o Origin) hasNode(node string) bool {
-	return slices.ContainsFunc(o.Nodes, func(own string) bool { return canonicalNode(own) == canonicalNode(node) })
-}
-
-// canonicalNode makes the usual spellings of one address equal.
-func canonicalNode(node string) string {
-	host, port, err := net.SplitHostPort(node)
-	if err != nil {
-		return node
-	}
-	host = strings.TrimSuffix(strings.ToLower(host), ".")
-	if host == "127.0.0.1" || host == "::1" {
-		host = "localhost"
-	}
-	return net.JoinHostPort(host, port)
-}
+func (o Origin) hasNode(node string) bool { return source.ShareHost(o.Nodes, []string{node}) }
 
 // String describes the source for a log line or an error.
 func (o Origin) String() string {
@@ -65,7 +51,7 @@ const qualifiedStem = 91
 func (o Origin) Qualify(name string) string {
 	nodes := make([]string, len(o.Nodes))
 	for i, node := range o.Nodes {
-		nodes[i] = canonicalNode(node)
+		nodes[i] = source.CanonicalHost(node)
 	}
 	slices.Sort(nodes)
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", nodes, o.VHost, o.Queue, o.Exchange))

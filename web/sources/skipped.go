@@ -71,7 +71,7 @@ func (v View) skipNotes() (notes []string) {
 
 	for _, m := range v.members {
 		if m.Skipper != nil {
-			notes = append(notes, m.Skipper.Skipped().Notes(m.Archive.Origin().Queue)...)
+			notes = append(notes, m.Skipper.Skipped().Notes(m.Archive.Origin().Queue+v.set.spread().qualifier(m.Place))...)
 		}
 	}
 

@@ -48,6 +48,10 @@ type Source struct {
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues
 	// that the page lists, so that a listed queue of the same name is not this source.
 	Unlisted bool
+	// Place is what the source reads, without the cluster's name. It is zero for files and the relay.
+	Place source.Place
+	// Ephemeral says that the broker has another address in each run, so that links cannot name it.
+	Ephemeral bool
 	// OfQueue is set if a queue or stream of a broker is read or copied.
 	OfQueue bool
 	// Appeared says that its queue was absent or empty when the explorer started.
@@ -81,6 +85,8 @@ type Config struct {
 	Incomplete func() bool
 	// Searching reports whether a search for sources has not succeeded yet. The sources are not ready then. It may be nil.
 	Searching func() bool
+	// ListsVHosts reports whether the page covers more virtual hosts than those of the sources. It may be nil.
+	ListsVHosts func() bool
 	// Queries bounds how many questions are answered at once.
 	Queries *budget.Limiter
 	// Budget is how long one page is looked for. 0: that of query.PageRequest.

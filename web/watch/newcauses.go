@@ -12,6 +12,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/address"
 )
 
 // The watch keeps nothing on disk, and still announces a cause only once: what a source already had when it was opened
@@ -198,7 +200,7 @@ func (w *Watcher) announceCauses(c *count, loading bool) {
 		}
 		slices.Sort(p.Queues)
 		if w.page != "" {
-			p.URL = w.page + "?cause=" + p.ID
+			p.URL = address.WithPlaces(w.page+"?cause="+p.ID, w.placesOf(p)...)
 		}
 		w.announce(c, now)
 		if len(w.untoldCauses) < maxToldCauses {
@@ -212,6 +214,20 @@ func (w *Watcher) announceCauses(c *count, loading bool) {
 	}
 	clear(w.causes.counted)
 	c.peak = max(c.peak, c.recent.sum(now))
+}
+
+// placesOf returns the queues that have the messages of a cause.
+func (w *Watcher) placesOf(p *pendingCause) (places []source.Place) {
+	for _, f := range w.followed {
+		if p.bySource[f.name] > 0 && !f.source.Ephemeral {
+			places = append(places, f.source.CurrentPlace())
+		}
+	}
+
+	slices.SortFunc(places, func(a, b source.Place) int {
+		return cmp.Or(cmp.Compare(a.Hosts, b.Hosts), cmp.Compare(a.VHost, b.VHost), cmp.Compare(a.Name, b.Name))
+	})
+	return places
 }
 
 // withCauses adds as many causes to a call's text as its format has space for, and the number of the rest.

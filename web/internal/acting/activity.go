@@ -22,6 +22,9 @@ func DescribeActivity(journal string, v sources.View, causeTitle func(id string)
 		page.Damage = "Some actions cannot be read; headerglass journal names them."
 	}
 	page.Total = len(records)
+	if page.Job != "" {
+		records = slices.DeleteFunc(records, func(r action.Record) bool { return !r.IsOfJob(page.Job) })
+	}
 
 	redacts := mayRedact(v)
 	open := Sources(v)
@@ -29,7 +32,7 @@ func DescribeActivity(journal string, v sources.View, causeTitle func(id string)
 
 	for _, r := range slices.Backward(records[max(len(records)-listedEntries, 0):]) {
 		entry := actions.Entry{
-			ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Queue: r.Queue,
+			ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Queue: r.Queue, Host: r.Place().HostLabel(),
 			Started: r.Started, Planned: r.Planned, Details: details(&r, &causes, redacts), Targets: targets(&r, redacts),
 		}
 		entry.Done, entry.Restored, _ = action.Counts(journal, r.ID) // without its log it has nothing to restore
@@ -74,15 +77,24 @@ func details(r *action.Record, causes *causeNamer, redacts bool) []string {
 	return list
 }
 
-// sourceFor returns the source of an action's queue, or else another in its virtual host. The restore itself checks
-// that the broker is the same.
+// sourceFor returns the source of an action's queue, or else another in its virtual host. Without a cluster's name, a
+// broker at another address may be the same, and the restore asks about that.
 func sourceFor(open []sources.View, r *action.Record) (found sources.View, ok bool) {
+	was := r.Place()
+	var best []int
 	for _, v := range open {
-		if s := v.Status(); s.VHost == r.VHost && (!ok || s.Queue == r.Queue) {
-			found, ok = v, true
+		here := v.Place()
+		match := was.CompareBroker(here)
+		if here.VHost != was.VHost || (!match.Same() && was.Cluster != "" && here.Cluster != "") {
+			continue
+		}
+
+		if fit := []int{int(match), int(was.Compare(here))}; slices.Compare(fit, best) > 0 {
+			found = v
+			best = fit
 		}
 	}
-	return found, ok
+	return found, best != nil
 }
 
 // planRestore plans to undo an action of the journal, which may be of an earlier run or of a command.
@@ -105,7 +117,7 @@ func planRestore(ctx context.Context, desk *action.Desk, v sources.View, r actio
 	r.Chosen = action.NewChosen(from.Archives()[0]) // for its redaction
 
 	respond.Pause(ctx)
-	return desk.Plan([]action.SourcePart{{Source: name, Chosen: r.Chosen, ID: r.ID}}, r)
+	return desk.Plan(withPlaces(from, []action.SourcePart{{Source: name, Chosen: r.Chosen, ID: r.ID}}), r)
 }
 
 // PlanCountsDelivery reports whether planning an action may cost the messages of a view a delivery.

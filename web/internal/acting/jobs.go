@@ -30,7 +30,7 @@ func DescribeJob(j *action.Job) actions.Job {
 		NeedsBCC: j.NeedsBCC, ConsentURL: consentURL(j),
 		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines, Routine: j.Routine, Finished: j.Finished, ConfirmBy: j.ConfirmBy,
 		Total: j.Total, Count: j.Count, Done: j.Done, Sent: j.Report.Done,
-		From: j.From, Brokers: j.Brokers, Targets: j.Targets,
+		From: j.From, Brokers: j.Brokers, Places: j.Places, Targets: j.Targets,
 		Trial: j.Trial, Tried: j.Tried, CameBack: j.CameBack, Undecided: j.TrialResult == string(actionplan.CannotTell),
 	}
 }

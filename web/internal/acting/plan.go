@@ -80,7 +80,18 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	}
 
 	respond.Pause(ctx) // a plan that this one replaces must first requeue its messages
-	return desk.Plan(parts, r)
+	return desk.Plan(withPlaces(req.View, parts), r)
+}
+
+// withPlaces says which queue each part is of, since a job may outlast the name of its source.
+func withPlaces(all sources.View, parts []action.SourcePart) []action.SourcePart {
+	for i, part := range parts {
+		if v, err := all.Alone(part.Source); err == nil {
+			parts[i].Label = v.Label(part.Source)
+			parts[i].Place = v.Place()
+		}
+	}
+	return parts
 }
 
 // matchingParts returns the matches of the filter, or the messages whose plain numbers are in the fields m. The filter

@@ -70,6 +70,8 @@ func (s *Supervisor) open(spec Spec) (_ *member, err error) {
 	switch {
 	case spec.Broker != nil:
 		m.Unlisted = s.listed != nil && !s.listed.Same(history.Origin{Nodes: r.origin.Nodes, VHost: r.origin.VHost})
+		m.Place = placeOf(spec.Broker)
+		m.Ephemeral = spec.Demo
 		err = s.openBroker(m)
 	case spec.Relay != nil:
 		err = m.openRelay()

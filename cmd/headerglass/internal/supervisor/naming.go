@@ -27,6 +27,17 @@ func originOf(cfg *broker.Config) (history.Origin, error) {
 	return history.Origin{Nodes: nodes, VHost: vhost, Queue: cfg.Queue}, nil
 }
 
+// placeOf is originOf as links and the journal have it. It is zero if the broker's URL is not valid.
+func placeOf(cfg *broker.Config) source.Place {
+	origin, _ := originOf(cfg) // opening the source reports the error
+	return source.Place{
+		Hosts:    strings.Join(slices.Sorted(slices.Values(origin.Nodes)), ","),
+		VHost:    origin.VHost,
+		Name:     cmp.Or(origin.Queue, origin.Exchange),
+		Exchange: origin.Exchange != "",
+	}
+}
+
 // copiesExchange is false for the copy of a queue, which has that queue's name and history.
 func copiesExchange(cfg *broker.Config) bool { return cfg.Mode == source.Copy && cfg.Exchange != "" }
 

@@ -45,6 +45,10 @@ func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, picking Pi
 		supervisor: s, base: base, lister: lister, shared: broker.NewSharedConnection(),
 		everyVHost: picking.EveryVHost && mayHaveManagement(&base), whileShown: picking.WhileShown,
 	}
+	page.Reach = &web.Reach{Hosts: placeOf(&base).Hosts, Cluster: lister.Cluster}
+	if !p.everyVHost {
+		page.Reach.VHost = listed.VHost
+	}
 	if mayHaveManagement(&base) {
 		page.Overview = p
 	}
@@ -80,9 +84,20 @@ func (p *picker) Rules() web.PickRules {
 	defer p.mu.Unlock()
 	return web.PickRules{
 		Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold,
-		Most: mostPicked + len(p.searched), Replaces: strings.Join(p.toReplace(), ", "), Follows: !p.base.HoldsAlone,
+		Most: mostPicked + len(p.searched), Replaces: strings.Join(p.labels(p.toReplace()), ", "), Follows: !p.base.HoldsAlone,
 		WhileShown: p.whileShown, Searched: slices.Clone(p.searched),
 	}
+}
+
+// labels returns what the page calls these sources.
+func (p *picker) labels(names []string) (labels []string) {
+	for _, name := range names {
+		if view, ok := p.supervisor.viewOf(name); ok {
+			name = view.Label(name)
+		}
+		labels = append(labels, name)
+	}
+	return labels
 }
 
 func (p *picker) Opened() []string {
@@ -182,7 +197,7 @@ func (p *picker) sameCopy(cfg *broker.Config) (string, error) {
 			continue
 		}
 		if !slices.Equal(open.Bindings, cfg.Bindings) {
-			return "", fmt.Errorf("the exchange %q is being copied with another binding key; close %s first", cfg.Exchange, name)
+			return "", fmt.Errorf("the exchange %q is being copied with another binding key; close %s first", cfg.Exchange, p.labels([]string{name})[0])
 		}
 		return name, nil
 	}
