@@ -3,7 +3,7 @@
 import { $, count, tell } from "./dom.js";
 
 /** @type {Record<number, string>} Why the server has not sent a text, by its status. */
-const refusals = { 409: "the message cannot be told from others since the queue was read anew", 410: "the message is no longer stored", 422: "it is not UTF-8 text. The download has its bytes." };
+const refusals = { 409: "the queue was read anew. Load the page again.", 410: "the message is no longer stored", 422: "it is not UTF-8 text. The download has its bytes." };
 
 /**
  * Reverses the escapes that make invisible characters visible.

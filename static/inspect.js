@@ -463,7 +463,7 @@ export function start() {
   on("focusin", "#tree tr[data-f]", (event, row) => event.target === row && pinRow(+row.dataset.f));
   on("click", "#inspector .copy", (_, button) => copyPart(button));
   on("click", ".rowtools .copypath", (_, button) => copy(button.closest("[data-path]").dataset.path, "Path"));
-  on("click", "#inspector [download]:not([href^=blob])", () => import("./message-downloads.js").then((module) => module.explainDownload()));
+  on("click", "#inspector [download]:not([href^=blob])", (_, { href }) => import("./message-downloads.js").then((module) => module.explainDownload(href)));
   on("click", ".copyline", (_, button) => copy(button.previousElementSibling.textContent, "Command"));
   on("click", "#link", (_, button) => copy(new URL(button.dataset.link, location).href, "Link to this message"));
   on("click", ".copycode", () => copy($("pre.code").textContent, "Code"));

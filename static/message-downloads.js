@@ -1,31 +1,27 @@
 // @ts-check
-// A browser does not show why a download has failed, so the page asks whether the open message is still there.
+// A browser does not show why a download has failed, so the page asks for the reason.
 import { $ } from "./dom.js";
 
 /**
- * Returns why the server does not have a message, or "" if it has. Asking for the file again would be a second
- * download in the audit log.
- * @param {string} link of the message
+ * Returns why the server refuses a file, or "" if it does not. A GET would be a second download in the audit log.
+ * @param {string} url
  */
-async function failureOf(link) {
-  const url = new URL(link, location.href);
-  url.searchParams.set("view", "full"); // without the list
+async function failureOf(url) {
   try {
-    const response = await fetch(url);
-    const text = (await response.text()).trim();
+    const response = await fetch(url, { method: "HEAD" });
     if (response.status < 400) return "";
-    return response.headers.get("Content-Type")?.startsWith("text/plain") ? text : `The server's status is ${response.status}.`;
+    return decodeURIComponent(response.headers.get("Headerglass-Reason") ?? "") || `The server's status is ${response.status}.`;
   } catch {
     return "headerglass cannot be reached.";
   }
 }
 
-export async function explainDownload() {
-  const link = $("#link")?.dataset.link;
+/** @param {string} url of the file */
+export async function explainDownload(url) {
   const head = $("#inspector .message-head");
   $(".not-downloaded", head)?.remove();
 
-  const reason = link && await failureOf(link);
+  const reason = await failureOf(url);
   if (!reason) return;
 
   const note = Object.assign(document.createElement("p"), { className: "damage not-downloaded", role: "alert" });

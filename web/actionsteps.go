@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"strings"
 
 	"github.com/a-h/templ"
 
@@ -81,7 +82,7 @@ func (s *Server) staleForm(r *http.Request) error {
 
 	return &shownError{errToken, func(failure) (templ.Component, error) {
 		c, err := s.choicePage(r, &req, r.PostForm["m"])
-		c.Notice = "That page was from an earlier run of the explorer, so nothing was planned. You can plan it here."
+		c.Notice = strings.TrimSpace("That page was from an earlier run of the explorer, so nothing was planned. You can plan it here. " + c.Notice)
 		return actions.ChoiceDocument(c), err
 	}}
 }

@@ -89,6 +89,9 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 			if req.Query.Dialect == nil {
 				req.Query.Dialect = v.DialectOf(m) // a comparison has one dialect: that of its first message
 			}
+			if sources.Ref(k).MayBeAnother(m) {
+				notes = append(notes, "Message "+s.words(k)+": "+kit.MayBeAnother)
+			}
 			one := s.factsOf(v, m)
 			one.Passage = v.Passage(m)
 			ms = append(ms, one)

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math"
 	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -17,6 +19,14 @@ import (
 
 // wantsCopy reports whether a Copy button asks for a part of a message, in place of its page.
 func wantsCopy(r *http.Request) bool { return r.URL.Query().Has("part") }
+
+// offsetParameters are those that name a place in the header table by its bytes.
+func offsetParameters() []string { return []string{"at", "skip", "hex", "b"} }
+
+// namesOffsets reports whether a URL depends on where the headers are. The script cuts the part "bytes" by its own offsets.
+func namesOffsets(values url.Values) bool {
+	return values.Get("part") == "bytes" || slices.ContainsFunc(offsetParameters(), values.Has)
+}
 
 func serveCopy(w http.ResponseWriter, text []byte, ok bool) error {
 	if !ok {

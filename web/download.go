@@ -117,6 +117,9 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if announced.made && announced.cut == 0 && !req.View.CopiesWhole(m) { // also for HEAD
+		return errMoreCut
+	}
 	f, n := export.Message(), req.View.CopyBytes(m)
 	h := w.Header()
 	h.Set("Content-Type", f.Type)

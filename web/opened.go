@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/go-chi/chi/v5"
-
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -52,8 +50,13 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if asked, _ := strconv.ParseUint(chi.URLParam(r, "seq"), 10, 64); asked != m.Seq() {
-		http.Redirect(w, r, s.renumbered(r, params.Key(req.View, m)), http.StatusFound) // #nosec G710 -- a path of this site
+	asked, _ := params.MessageRef(r) // it has just been resolved
+	staleOffsets := namesOffsets(r.URL.Query()) && !asked.KeepsOffsets(m)
+	if wantsCopy(r) && (staleOffsets || asked.MayBeAnother(m)) {
+		return errStaleCopy
+	}
+	if asked.Seq != m.Seq() || staleOffsets {
+		http.Redirect(w, r, s.renumbered(r, req.View, asked, m), http.StatusFound) // #nosec G710 -- a path of this site
 		return nil
 	}
 	if wantsCopy(r) {
@@ -125,6 +128,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 
 	o.Time = clockTime(m, &req, new(query.Scratch))
 
+	o.MayBeAnother = asked.MayBeAnother(m)
 	o.HasRoute = loadRouting != nil
 	o.Route = route
 
@@ -306,10 +310,20 @@ func neighbours(
 }
 
 // renumbered is the URL of r for the number that its message has now. It keeps the filter, the columns and the tab.
-func (s *Server) renumbered(r *http.Request, k address.Key) string {
+func (s *Server) renumbered(r *http.Request, v sources.View, asked sources.Ref, m archive.Message) string {
+	k := params.Key(v, m)
+	if asked.MayBeAnother(m) { // with the new stamp, the page could not say so
+		k.Fingerprint = asked.Fingerprint
+		k.Received = asked.Received
+	}
 	link := address.Links{Base: s.base}.Permalink(k)
 
 	kept := withoutCursors(r.URL.Query())
+	if !asked.KeepsOffsets(m) {
+		for _, name := range offsetParameters() {
+			kept.Del(name)
+		}
+	}
 	kept.Del(address.Fingerprint)
 	kept.Del(address.Seen)
 	if len(kept) == 0 {

@@ -2,6 +2,7 @@ package web
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -27,6 +28,21 @@ func TestBrowserEnterOnATabMovesTheFocusToItsSection(t *testing.T) {
 		until(`!!document.querySelector("[data-shows=readings] [data-pane=readings]:focus")`), // before that, its links load a page
 		enter("body"), isAt("$body.id"),
 		browsertest.Click(".panetabs [data-pane=properties]"), until(`document.activeElement.dataset.pane === "properties"`))
+}
+
+func TestBrowserADownloadOfABodyThatHasLeftSpareMemorySaysWhy(t *testing.T) {
+	f := withSpareBodies(t)
+	f.addBodies(1, 1<<20)
+	ctx := openOnLaptop(t, f, "/m/1?view=full")
+	if _, err := browsertest.Downloads(ctx, t.TempDir()); err != nil {
+		t.Fatal(err)
+	}
+	doIn(t, ctx, until(`document.body.textContent.includes("The download is complete")`))
+
+	f.addBodies(2*exportedBodies, 1<<20)
+	f.get("/m/1").want(http.StatusOK)
+	doIn(t, ctx, browsertest.Click(".downloads summary"), browsertest.Click(".downloads .sheet [href*='body.bin']"),
+		until(`/^Not downloaded: .*made room for newer messages/.test(document.querySelector(".not-downloaded")?.textContent)`))
 }
 
 func TestBrowserADownloadOfAnEvictedMessageSaysWhy(t *testing.T) {

@@ -83,6 +83,8 @@ type Opened struct {
 	Links        address.Links
 	Message      facts.Message
 	Older, Newer address.Key
+	// MayBeAnother says that the link to it fits a message that differs in what the link does not cover.
+	MayBeAnother bool
 	Now          time.Time
 	siblings     map[uint64]address.Key
 	Headers      Headers

@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -40,6 +41,7 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		}
 
 		c.Queue = v.Status().Name
+		c.QueueQualifier = v.Qualifier()
 		if c.Matches == 0 || !last.Skips() { // a command that names such a queue would send its copies too
 			last = v
 		}
@@ -70,8 +72,12 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 // DescribeChosen is Describe for the messages that the fields m name.
 func DescribeChosen(ctx context.Context, all sources.View, values []string, c *actions.Choice) error {
 	if ref, ok := params.ParseRef(values[0]); ok && len(values) == 1 { // its errors offer what a link's do
-		if _, err := all.Resolve(ctx, ref); err != nil {
+		m, err := all.Resolve(ctx, ref)
+		if err != nil {
 			return err
+		}
+		if ref.MayBeAnother(m) {
+			c.Notice = kit.MayBeAnother
 		}
 	}
 
@@ -81,6 +87,7 @@ func DescribeChosen(ctx context.Context, all sources.View, values []string, c *a
 	}
 
 	c.Queue = chosen.view.Status().Name
+	c.QueueQualifier = chosen.view.Qualifier()
 	c.Matches = uint64(len(chosen.inQueue))
 	c.Chosen = values
 	c.Command.Obstacle = "$seq"

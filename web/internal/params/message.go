@@ -13,16 +13,25 @@ import (
 
 // Message returns the message that the URL of r names. Its number may differ from that in the path.
 func Message(v sources.View, r *http.Request) (archive.Message, error) {
+	ref, err := MessageRef(r)
+	if err != nil {
+		return archive.Message{}, err
+	}
+	return v.Resolve(r.Context(), ref)
+}
+
+// MessageRef returns how the URL of r names its message.
+func MessageRef(r *http.Request) (sources.Ref, error) {
 	seq, err := strconv.ParseUint(chi.URLParam(r, "seq"), 10, 64)
 	if err != nil || seq == 0 {
-		return archive.Message{}, ErrNoPage
+		return sources.Ref{}, ErrNoPage
 	}
 
 	key, ok := address.Key{Source: chi.URLParam(r, "source"), Seq: seq}.WithStamp(r.URL.Query())
 	if !ok || !isValid(key) {
-		return archive.Message{}, Invalid(address.Fingerprint, "The fingerprint in this link is truncated or changed.")
+		return sources.Ref{}, Invalid(address.Fingerprint, "The fingerprint in this link is truncated or changed.")
 	}
-	return v.Resolve(r.Context(), sources.Ref(key))
+	return sources.Ref(key), nil
 }
 
 // ParseRef reads a message's number, with or without its source and its [address.Key.Stamp].
