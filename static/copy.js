@@ -115,6 +115,7 @@ export function copyBytes(shown, from, to, as) {
     if (as === "hex") return digits.join(" ");
     return as === "ascii" ? characters.replace(/[^ -~]/g, ".") : btoa(characters);
   };
-  const text = shown.length === 2 * (to - from) ? format(shown) : fetched($("#hex").dataset.url).then((all) => format(all.slice(2 * from, 2 * to)));
+  const url = `${$("#hex").dataset.url}&b=${from}-${to - 1}`; // so that the server refuses if the bytes have moved
+  const text = shown.length === 2 * (to - from) ? format(shown) : fetched(url).then((all) => format(all.slice(2 * from, 2 * to)));
   copy(text, `${count(to - from, "byte")} as ${as === "ascii" ? "ASCII" : as}`);
 }

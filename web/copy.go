@@ -23,10 +23,8 @@ func wantsCopy(r *http.Request) bool { return r.URL.Query().Has("part") }
 // offsetParameters are those that name a place in the header table by its bytes.
 func offsetParameters() []string { return []string{"at", "skip", "hex", "b"} }
 
-// namesOffsets reports whether a URL depends on where the headers are. The script cuts the part "bytes" by its own offsets.
-func namesOffsets(values url.Values) bool {
-	return values.Get("part") == "bytes" || slices.ContainsFunc(offsetParameters(), values.Has)
-}
+// namesOffsets reports whether a URL depends on where the headers are.
+func namesOffsets(values url.Values) bool { return slices.ContainsFunc(offsetParameters(), values.Has) }
 
 func serveCopy(w http.ResponseWriter, text []byte, ok bool) error {
 	if !ok {

@@ -61,7 +61,7 @@ func TestCopyAfterARestartNeverGivesAnotherHeader(t *testing.T) {
 
 	moved := explorerRun(t, 2, delivery(true))
 	moved.get(link).want(http.StatusConflict).wantText("load it again")
-	moved.get(before.permalink(1) + "&part=bytes").want(http.StatusConflict)
+	moved.get(before.permalink(1) + "&part=bytes&b=4-9").want(http.StatusConflict)
 	moved.get(before.permalink(1) + "&part=value").want(http.StatusOK) // the whole table
 	moved.get(strings.TrimSuffix(link, "&part=value")).wantHeader("Location", moved.permalink(1))
 }

@@ -413,7 +413,7 @@ func TestNodeASummarysLinkOffersItsOwnQueueAfterARestart(t *testing.T) {
 	p.reads("#cause", "5 messages")
 	summary := kept()
 	p.click("Redrive…")
-	p.click("Redrive 5 messages")
+	p.hit("Redrive 5 messages")
 	p.hasSent("5")
 	result := kept()
 
