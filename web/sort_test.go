@@ -17,7 +17,7 @@ func TestSortedPage(t *testing.T) {
 		f.add(message{headers: encode.Table(set)})
 	}
 	value(func(e *encode.Encoder) { e.Int32("n", 10) })              // 1
-	value(func(e *encode.Encoder) { e.Str("n", "9") })               // 2: a text
+	value(func(e *encode.Encoder) { e.Str("n", "9") })               // 2: a text, as a number
 	value(func(e *encode.Encoder) { e.Int64("n", math.MaxInt64) })   // 3
 	value(func(e *encode.Encoder) { e.Float64("n", 9.5) })           // 4
 	value(func(e *encode.Encoder) { e.Str("other", "x") })           // 5: absent
@@ -26,7 +26,7 @@ func TestSortedPage(t *testing.T) {
 	value(func(e *encode.Encoder) { e.Int64("n", math.MaxInt64-1) }) // 8
 	value(func(e *encode.Encoder) { e.Int32("n", 10) })              // 9: as 1
 	value(func(e *encode.Encoder) { e.Float64("n", math.NaN()) })    // 10
-	value(func(e *encode.Encoder) { e.Str("n", "10") })              // 11: a text
+	value(func(e *encode.Encoder) { e.Str("n", "10") })              // 11: a text, as 1
 	value(func(e *encode.Encoder) { e.Float64("n", math.Inf(-1)) })  // 12
 	value(func(e *encode.Encoder) { e.Bool("n", true) })             // 13
 	value(func(e *encode.Encoder) { e.Void("n") })                   // 14
@@ -35,8 +35,8 @@ func TestSortedPage(t *testing.T) {
 	// 17: above every int64
 	value(func(e *encode.Encoder) { e.Float64("n", float64(uint64(1)<<63)+2048) })
 
-	rising := "[14 13 10 12 15 4 6 9 1 8 3 17 7 11 2 16 5]"
-	falling := "[2 11 7 17 3 8 9 1 6 4 15 12 10 13 14 16 5]"
+	rising := "[14 13 10 12 15 2 4 6 11 9 1 8 3 17 7 16 5]"
+	falling := "[7 17 3 8 11 9 1 6 4 2 15 12 10 13 14 16 5]"
 	for query, want := range map[string]string{"sort=n": rising, "sort=n:asc": rising, "sort=n:desc": falling} {
 		t.Run(query, func(t *testing.T) {
 			f := f.in(t)
@@ -51,12 +51,12 @@ func TestSortedPage(t *testing.T) {
 		})
 	}
 	for query, want := range map[string]string{
-		"sort=n:desc":              "[2 11 7]",
+		"sort=n:desc":              "[7 17 3]",
 		"sort=n":                   "[14 13 10]",
-		"sort=n:desc&before=5":     "[2 11 7]",
+		"sort=n:desc&before=5":     "[7 17 3]",
 		"sort=$seq":                "[1 2 3]",
 		"sort=$received:desc":      "[17 16 15]",
-		"q=n%3C100&sort=n:desc":    "[2 11 9]",
+		"q=n%3C100&sort=n:desc":    "[11 9 1]",
 		"q=type(n)%3DI&sort=n:asc": "[9 1]",
 	} {
 		t.Run("three by "+query, func(t *testing.T) {

@@ -51,8 +51,15 @@ func (k sortKey) clone() sortKey {
 	return k
 }
 
-// newSortKey refers to the bytes of text, and appends those of a number to digits.
+// newSortKey refers to the bytes of text, and appends those of a number to digits. A text that < takes for a number
+// is one here too.
 func newSortKey(d *datum, digits []byte) sortKey {
+	if text, ok := d.asText(); ok && len(text) <= maxSortText {
+		if n, ok := parseDecimal(text); ok {
+			return sortKey{class: sortNumber, number: n}
+		}
+	}
+
 	switch d.class {
 	case classVoid:
 		return sortKey{class: sortVoid}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -31,9 +32,52 @@ func TestSortTimesOfReceipt(t *testing.T) {
 	}
 }
 
+func TestSortTakesNumericTextsForNumbers(t *testing.T) {
+	rising := []any{"-3", "0.5", "1", int32(2), "9", "10", int32(11), []byte("25"), "1e2", "9007199254740993", "", " 7", "1.2.3", "10a", "9a", "abc"}
+	var messages []testMessage
+	for _, i := range rand.New(rand.NewSource(1)).Perm(len(rising)) {
+		messages = append(messages, testMessage{table: encode.Table(func(e *encode.Encoder) {
+			e.Int32("place", int32(i))
+			switch v := rising[i].(type) {
+			case string:
+				e.Str("n", v)
+			case int32:
+				e.Int32("n", v)
+			case []byte:
+				e.Bytes("n", v)
+			}
+		})})
+	}
+	s := archived(archive.Config{}, messages...)
+
+	for _, descending := range []bool{false, true} {
+		order := Order{{operand(t, "n"), descending}}
+		var scratch Scratch
+		var after *Rank
+		var got, want []string
+		for i := range rising {
+			want = append(want, fmt.Sprint(i))
+		}
+		for more := true; more; {
+			var page Page
+			page, more, _ = compile(t, "").Sorted(t.Context(), s, PageRequest{Limit: 3, Budget: time.Hour}, order, after, 0)
+			for _, m := range page.Messages {
+				got = append(got, string(operand(t, "place").Cell(m, nil, &scratch).Text))
+				after = new(order.Rank(m, nil, &scratch))
+			}
+		}
+		if descending {
+			slices.Reverse(want)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("falling %v: got the places %s, want %s", descending, got, want)
+		}
+	}
+}
+
 // Sort agrees with <: where a filter finds one value less than another, it comes first. This holds
-// for every type of a header and every property, in every dialect. Text that reads as a number is
-// compared with numbers by <, but stands after all of them.
+// for every type of a header and every property, in every dialect. Text that reads as a number stands
+// among the numbers, so it is compared with one.
 func TestSortAgreesWithLess(t *testing.T) {
 	r := rand.New(rand.NewSource(21))
 	var stored []testMessage
@@ -131,6 +175,9 @@ func writtenValue(o *Operand, m archive.Message, d *fieldtable.Dialect, s *Scrat
 	}
 	if p, ok := propertyByName(strings.TrimPrefix(o.String(), "$")); ok && o.String()[0] == '$' {
 		isText = p.kind == propertyText
+	}
+	if isText && isNumber(v.Text) {
+		return v.Text, false
 	}
 	_, literal, _ = strings.Cut(v.Filter(o.String()), " = ")
 	return literal, isText
