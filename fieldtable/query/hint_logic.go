@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"slices"
 	"strings"
-
-	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
 // branch is a part of an AND or OR that tests a single value against one literal.
@@ -259,22 +257,4 @@ func quotedName(n node, e *Evidence) (name, rest string, ok bool) {
 	}
 	rest, ok = strings.CutPrefix(string(n.append(nil)), text.text)
 	return string(text.result.text), rest, ok
-}
-
-// lengthNotes are for length() of a header that never has one. The condition is then unknown for every message.
-func (q *Filter) lengthNotes(e Evidence) (notes []Note) {
-	visit(q.root, func(c *condition) {
-		if _, isLength := c.test.(*lengthCheck); !isLength || c.prop != nil || len(c.path.steps) > 0 {
-			return
-		}
-
-		i := slices.IndexFunc(e.Names, func(k archive.KeyCount) bool { return k.Key == c.path.name })
-		if i < 0 {
-			return
-		}
-		if tags := e.Names[i].Tags; tags['S']+tags['s']+tags['A']+tags['F'] == 0 {
-			notes = append(notes, Note{Text: "length() is for a string, an array or a table, and " + c.operand() + " is none of them."})
-		}
-	})
-	return notes
 }

@@ -45,7 +45,7 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 
 	mistakenPaths, absentPaths := e.Values.pathNotes(&e)
 	mistakes := slices.Concat(mistakenPaths, e.Values.valueNotes(e.none()), e.Values.junctionNotes(e.Written),
-		e.Values.excludedSearchNotes(), e.Values.markupNotes(), q.lengthNotes(e), q.lifetimeNotes(e))
+		e.Values.excludedSearchNotes(), e.Values.searchedValueNotes(), e.Values.markupNotes(), e.Values.lengthNotes(e), q.lifetimeNotes(e))
 	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, absentPaths, q.arithmeticNotes(), q.sentenceNotes(e),
 		q.durationNotes(e), q.olderBodyNotes(), q.misspelledNameNotes(e))
 	if e.TimesAsText {

@@ -16,7 +16,7 @@ func (s *ValueSample) Settled(matched bool) bool {
 	const mostSearchedPaths = 32
 	s.paths = s.paths[:min(len(s.paths), mostSearchedPaths)]
 
-	settled := len(s.searches) == 0 && len(s.markup) == 0
+	settled := len(s.searches) == 0 && len(s.markup) == 0 && len(s.measured) == 0 && len(s.searchedValues) == 0
 	for _, p := range s.paths {
 		p.held = p.held || (matched && p.required)
 		settled = settled && (p.held || p.near == nil)
@@ -53,6 +53,16 @@ func (s *ValueSample) valueProbes(names []archive.KeyCount) (filters []string) {
 	}
 	for _, t := range s.markup {
 		filters = append(filters, t.probes()...)
+	}
+	for _, v := range s.measured {
+		if !v.lengthless.held {
+			filters = append(filters, v.lengthless.filter)
+		}
+	}
+	for _, v := range s.searchedValues {
+		if !v.isLikely() {
+			filters = append(filters, strings.Join(v.filters(), " OR "))
+		}
 	}
 	for _, p := range s.paths[:min(len(s.paths), maxSampledConditions)] {
 		if p.near != nil && p.never() && !(&Evidence{Names: names}).lacksHeader(p.source) {

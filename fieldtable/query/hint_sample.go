@@ -26,7 +26,11 @@ type ValueSample struct {
 	markup     []*markupText
 	paths      []*sampledPath
 	fields     []*soughtField
-	scratch    Scratch
+	measured   []*measuredValue
+
+	searchedValues []*searchedValues
+
+	scratch Scratch
 	// searchesPaths is set once the added messages are known to be only a sample of those that SearchPaths searches.
 	searchesPaths bool
 }
@@ -130,6 +134,7 @@ type sampledValue struct {
 func (q *Filter) NewValueSample() *ValueSample {
 	sample := &ValueSample{filter: q, fields: appendSoughtFields(nil, q.keys)}
 	sample.addFilterPaths()
+	sample.searchedValues = q.findSearchedValues()
 
 	var typeChecked, onlyNumbers []string
 	walkConditions(q.root, position{required: true}, func(n node, at position) {
@@ -138,6 +143,9 @@ func (q *Filter) NewValueSample() *ValueSample {
 		}
 		if t := newMarkupText(n); t != nil && len(sample.markup) < maxSampledConditions {
 			sample.markup = append(sample.markup, t)
+		}
+		if v := newMeasuredValue(n); v != nil && len(sample.measured) < maxSampledConditions {
+			sample.measured = append(sample.measured, v)
 		}
 
 		source, ok := n.(*condition)
@@ -158,6 +166,8 @@ func (q *Filter) NewValueSample() *ValueSample {
 			sample.conditions = append(sample.conditions, c)
 		}
 	})
+
+	sample.measured = slices.DeleteFunc(sample.measured, func(v *measuredValue) bool { return slices.Contains(typeChecked, v.written.operand()) })
 
 	var compared *sampledCondition
 	for _, c := range sample.conditions {
@@ -262,6 +272,12 @@ func (s *ValueSample) Add(m archive.Message, d *fieldtable.Dialect) {
 	}
 	for _, t := range s.markup {
 		t.add(m, d, &s.scratch)
+	}
+	for _, v := range s.measured {
+		v.add(m, d, &s.scratch)
+	}
+	for _, v := range s.searchedValues {
+		v.add(m, d, &s.scratch)
 	}
 	for _, p := range s.paths {
 		p.add(m, d, &s.scratch)

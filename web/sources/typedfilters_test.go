@@ -331,6 +331,18 @@ func TestAnEmptyQueueGetsNoHint(t *testing.T) {
 }
 
 const typedMistakes = `
+retries = 1 OR search(2)                         => retries IN (1, 2)
+retries IN (0, 1) OR search(2) OR search(77)     => retries < 3
+gift AND retries = 1 OR search(2)                => gift AND retries IN (1, 2)
+retries = 1 OR search(2) AND gift                => gift AND retries IN (1, 2)
+retries != 1 AND search(2)                       => retries NOT IN (1, 2)
+$body.total = 7 OR search(8)                     => $body.total IN (7, 8)
+tenant = acme OR search(initech)                 => tenant != umbrella
+length($body.total) = 2                          => $body.total BETWEEN 10 AND 99
+length($body.total) != 2                         => $body.total NOT BETWEEN 10 AND 99
+length($body.total) > 2                          => $body.total > 99
+length($body.total) < 2                          => $body.total < 10
+length(code) >= 3                                => EXISTS(code)
 NOT tenant = acme OR NOT tenant = initech        => tenant = umbrella
 NOT tenant = acme OR tenant = initech            => tenant = umbrella
 tenant = acme AND tenant = initech               => tenant != umbrella
@@ -555,6 +567,12 @@ sent <= 2026-12-09
 sent <= '2026-12-02 00:00'
 sent BETWEEN 2026-12-02 AND 2026-12-05
 length(roles) = 0
+length($body.note) = 4
+length($body.items) = 2
+length(code) = 3 AND type(code) = string
+tenant = acme OR search(ORD-1002)
+retries = 1 AND search(2)
+retries > 3 OR search(1002)
 roles = []
 sent > NOW() - 3600
 created > 1796169600000
