@@ -164,3 +164,19 @@ func TestNodeCompatPublishSendsEachMessageOfASavedFirehoseOnce(t *testing.T) {
 	expectOrders("orders")
 	a.expectOnly(map[string]int{"firehose": 3}) // the traces of those last deliveries
 }
+
+// RabbitMQ 4.2 wrote this log. Each message's id is the timestamp that it was published with.
+func TestATracingLogsCutTimestampTellsNoTime(t *testing.T) {
+	t.Parallel()
+	for _, file := range withExports(t, "testdata/tracing/timestamps.jsonl") {
+		for filter, want := range map[string]int{
+			"$time BETWEEN '2027-01-08 19:29:43' AND '2027-01-08 19:29:44'":             3,
+			"$time = ($received) AND $message_id IN ('1799436583356', '1796126000000')": 2,
+			"EXISTS($sent)": 1,
+		} {
+			if got := asked(t, "", "query", file, "--count", "-q", filter); got != fmt.Sprintln(want) {
+				t.Errorf("as %s: %s: got %s, want %d", filepath.Ext(file), filter, got, want)
+			}
+		}
+	}
+}

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 	"time"
 
@@ -49,7 +50,12 @@ func (m *Message) TimestampCut() bool {
 		return false
 	}
 	encoded, _, removed := m.Property(wire.FlagOf("timestamp"))
-	if len(encoded) != 8 || removed || string(m.ConsumerTag()) == wire.ReconstructedTag { // a log has all 64 bits
+	if len(encoded) != 8 || removed {
+		return false
+	}
+
+	// The tracing plugin logs the same 32 bits, with a sign. A value that has more was not cut.
+	if whole := int64(binary.BigEndian.Uint64(encoded)); whole < math.MinInt32 || whole > math.MaxUint32 { // #nosec G115 -- the same 64 bits
 		return false
 	}
 
