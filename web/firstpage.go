@@ -74,7 +74,7 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 	return ""
 }
 
-// readsFailures is false for a file, which opens on its list.
+// readsFailures is false for a file or a stream, which opens on its list.
 func readsFailures(v sources.View) bool {
 	backlog := v.Backlog()
 	return backlog.Failed && !backlog.Replayed

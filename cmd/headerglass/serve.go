@@ -280,6 +280,9 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		}
 	}
 	complete(&c.sourceFlags)
+	if form && unconnected == nil {
+		c.findStream(ctx)
+	}
 	// The sources of a configuration file may be at other brokers than that of the flags. An explorer started with
 	// --amqp alone does not show its users the names of other queues.
 	listsOnceFound := c.seekManagement && (contacted || (urlInEnv && c.Config == ""))

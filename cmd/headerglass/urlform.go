@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/broker"
@@ -143,4 +144,21 @@ func (c *serveCmd) applyURLForm() (pickImplied bool) {
 	pickImplied = !c.Pick && c.private() && c.Config == ""
 	c.Pick = c.Pick || pickImplied
 	return pickImplied
+}
+
+// findStream reads the NAME of that form from its first offset if it is a stream, as a click in the
+// queue list does. A flag that says how to read keeps its meaning, and so its refusal.
+func (c *serveCmd) findStream(ctx context.Context) {
+	const timeout = 3 * time.Second // a slow broker must not delay the page for long
+
+	_, streams := c.split()
+	if len(c.Queue) != 1 || isPattern(c.Queue[0]) || len(streams) > 0 || c.modeGiven || c.DeadLetters {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if broker.IsStream(ctx, *c.ofQueue(literalName(c.Queue[0])).Broker) {
+		c.Offset = "first"
+	}
 }

@@ -9,25 +9,25 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// Backlog describes peeked queues and files, judging by a sample of their messages.
+// Backlog describes peeked queues, streams and files, judging by a sample of their messages.
 type Backlog struct {
 	// Failed says that most messages record a failure, and Old that most of those that have a time had been waiting
 	// when they were read.
 	Failed, Old bool
-	// Replayed says that some of the messages are from a file or a history.
+	// Replayed says that some of the messages are from a file, a history or a stream.
 	Replayed bool
 	// Columns tell the causes and ids of failed messages.
 	Columns []string
 }
 
-// Backlog returns the zero value unless every source of v peeks or is replayed.
+// Backlog returns the zero value unless every source of v peeks, reads a stream or is replayed.
 func (v View) Backlog() (b Backlog) {
 	for _, m := range v.members {
 		mode := m.Status().Mode
-		if mode != source.Peek && mode != source.Replay {
+		if mode != source.Peek && mode != source.Replay && mode != source.Stream {
 			return Backlog{}
 		}
-		b.Replayed = b.Replayed || mode == source.Replay
+		b.Replayed = b.Replayed || mode != source.Peek
 	}
 	const waiting = 10 * time.Minute // more than clocks differ by
 	names := []string{"$failure.reason", "$failure.queue", "$failure.message", "$message_id", "$correlation_id", "$time"}
