@@ -98,11 +98,15 @@ func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fie
 
 	for i := range layout.Columns {
 		column := &layout.Columns[i]
-		c := layout.Cell(column, m, scratch)
+		c := layout.RowCell(column, m, scratch)
 		r.Cells[i] = c.Cell
 		r.Excerpts[i] = listing.Excerpt(c.Excerpt)
 		r.KeepsEnd[i] = column.KeepsEnd(c.Excerpt)
 		r.BodyLead = max(r.BodyLead, column.Lead(c.Excerpt))
+		if c.More != "" {
+			r.More = append(r.More, make([]string, i-len(r.More))...)
+			r.More = append(r.More, c.More)
+		}
 		if column.Operand != nil {
 			r.Moments[i] = preview.MomentOf(column.Operand, &c.Cell, m, d)
 		}

@@ -59,6 +59,20 @@ func (o *Operand) Cell(m archive.Message, d *fieldtable.Dialect, s *Scratch) Cel
 	return c
 }
 
+// Several reports whether the operand has a [*], so that a message can have several values.
+func (o *Operand) Several() bool { return o.condition.hasEach() }
+
+// Cells shows each of the operand's values in m to a function. whole is false if more may follow where m is damaged or cut.
+func (o *Operand) Cells(m archive.Message, d *fieldtable.Dialect, s *Scratch, show func(Cell)) (whole bool) {
+	s.startCell(m, orLenient(d), o.keys)
+	t := o.condition.with(visitor{func(s *Scratch, d *datum) (more bool) {
+		keepCell(s, d)
+		show(s.cell)
+		return true
+	}}).eval(s)
+	return t&isYes == 0
+}
+
 // Elements returns the array or table of the cell that s has just read as a row shows it, such as [vip, eu]. It returns
 // the text of any other cell. The result is valid until s is used again.
 func (s *Scratch) Elements(c *Cell) []byte {

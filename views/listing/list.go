@@ -103,6 +103,7 @@ type Row struct {
 	Cells       []query.Cell // one for each column
 	Excerpts    []Excerpt    // what is shown of each cell; nil: its beginning
 	KeepsEnd    []bool       // the cells that lose their start if they are too narrow; nil: none
+	More        []string     // counts the values under a [*] that each cell leaves out; it may be shorter than Cells
 	BodyLead    int          // the bytes at the start of the body's excerpt that a narrow list hides
 	Moments     []time.Time  // the times that cells say, zero where they say none; nil: none does
 	New         bool         // arrived while the page was open: fades in
@@ -120,6 +121,13 @@ func (r *Row) moment(i int) (t time.Time) {
 		t = r.Moments[i]
 	}
 	return t
+}
+
+func (r *Row) more(i int) string {
+	if i < len(r.More) {
+		return r.More[i]
+	}
+	return ""
 }
 
 // Key names the message.

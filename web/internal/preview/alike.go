@@ -238,5 +238,5 @@ func checksumCell(m archive.Message) Cell {
 	}
 
 	text := fmt.Sprintf("%08x", crc32.ChecksumIEEE(shown.Body()))
-	return Cell{query.Cell{Set: true, Text: []byte(text)}, Excerpt{After: text}}
+	return Cell{Cell: query.Cell{Set: true, Text: []byte(text)}, Excerpt: Excerpt{After: text}}
 }

@@ -50,7 +50,7 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 	if strings.HasPrefix(e.Before, ellipsis) && len(c.Text) <= maxExcerptBytes { // a wide list has room for its start
 		cell.Text = []byte(oneLine(string(c.Text)))
 	}
-	return Cell{cell, Excerpt{oneLine(e.Before), oneLine(e.Match), oneLine(e.After)}}
+	return Cell{Cell: cell, Excerpt: Excerpt{oneLine(e.Before), oneLine(e.Match), oneLine(e.After)}}
 }
 
 // readableBody decodes a body only if it is no text as it was sent. The result is valid until scratch is used again.

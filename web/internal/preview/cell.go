@@ -30,10 +30,21 @@ func (e Excerpt) String() string { return e.Before + e.Match + e.After }
 type Cell struct {
 	query.Cell
 	Excerpt Excerpt
+	// More counts the values under a [*] that the excerpt leaves out, as in "+2".
+	More string
 }
 
 // Cell reads one value of m, and skips the others.
 func (l *Layout) Cell(column *Column, m archive.Message, scratch *query.Scratch) Cell {
+	return l.cell(column, m, scratch, maxExcerptBytes)
+}
+
+// RowCell is Cell for a column that has its width. Of several values, it has those that fit.
+func (l *Layout) RowCell(column *Column, m archive.Message, scratch *query.Scratch) Cell {
+	return l.cell(column, m, scratch, column.letters())
+}
+
+func (l *Layout) cell(column *Column, m archive.Message, scratch *query.Scratch, letters int) Cell {
 	switch column.Path {
 	case bodyPath:
 		return l.bodyCell(column, m, scratch)
@@ -60,9 +71,18 @@ func (l *Layout) Cell(column *Column, m archive.Message, scratch *query.Scratch)
 		c.Text = text
 	}
 
+	listsValues := l.listsValues(column)
+	if listsValues {
+		column = &Column{Path: column.Path, Operand: column.Operand} // nothing is cut as shared: that is known only of first values
+	}
+
 	excerpt := column.excerpt(c.Text, from, to)
 	c.Text = bytes.Clone(c.Text[:runeStart(c.Text, maxExcerptBytes)])
-	return Cell{c, excerpt}
+	cell := Cell{Cell: c, Excerpt: excerpt}
+	if listsValues && c.Set {
+		l.addOthers(&cell, column, m, scratch, letters)
+	}
+	return cell
 }
 
 // Whole is a cell with nothing cut from its Text, for a file. Text is valid until scratch is used again.
@@ -89,7 +109,8 @@ func (l *Layout) Whole(column *Column, m archive.Message, scratch *query.Scratch
 
 // KeepsEnd reports whether a cell that is too narrow should lose the start of an excerpt instead of its end.
 func (c *Column) KeepsEnd(e Excerpt) bool {
-	return c.keepsEnd && e.Match == "" && canLoseStart([]byte(strings.Trim(e.String(), ellipsis)))
+	isList := c.Operand != nil && c.Operand.Several() && strings.Contains(e.After, valueSeparator)
+	return c.keepsEnd && !isList && e.Match == "" && canLoseStart([]byte(strings.Trim(e.String(), ellipsis)))
 }
 
 // appendStart appends as much of a value as a row shows, and reads no further.
@@ -130,7 +151,7 @@ func (l *Layout) matchCell(column *Column, m archive.Message, scratch *query.Scr
 
 	c := l.Cell(&Column{Operand: operand, uncut: column.uncut}, m, scratch)
 	c.Excerpt.After += " (" + path[:runeStart([]byte(path), maxExcerptBytes)] + ")"
-	return Cell{query.Cell{Set: true, Text: []byte(c.Excerpt.String())}, c.Excerpt}
+	return Cell{Cell: query.Cell{Set: true, Text: []byte(c.Excerpt.String())}, Excerpt: c.Excerpt}
 }
 
 // excerpt cuts the shared parts from text, and keeps the match text[from:to] in sight.

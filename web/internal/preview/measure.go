@@ -29,6 +29,9 @@ func (e *extent) add(column *Column, c *Cell) {
 	} else {
 		e.whole = max(e.whole, letters, kit.Width(string(c.Text)))
 	}
+	if c.More != "" {
+		letters += len(" ") + kit.Width(c.More)
+	}
 
 	e.longest = max(e.longest, letters)
 	if isShort {
