@@ -223,7 +223,10 @@ if ($("#rows")) {
   import("./exports.js");
   import("./facets.js");
   import("./newtab.js");
+  import("./standing.js");
 }
+if ($("#live")) import("./restart.js");
+if ($(".range [name=from]")) import("./timerange.js");
 if ($("#inspector")) import("./pagekeys.js");
 if (root.dataset.heartbeat) import("./heartbeat.js");
 eachList(() => $("#search") && import("./onward.js"));

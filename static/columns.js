@@ -37,7 +37,7 @@ function layout(page) {
 
 /** @param {Document} page */
 function replaceTable(page) {
-  for (const part of [".rows thead", "#rows", "#older", "#shown", ".files ul"]) $(part)?.replaceChildren(...$(part, page).childNodes);
+  for (const part of [".rows thead", "#rows", "#older", "#shown", ".files ul", ".bar [name=time]"]) $(part)?.replaceChildren(...$(part, page).childNodes);
   table().className = $("table.rows", page).className; // the first messages may choose another clock, with wider times
   const { url, after, page: newest, layout: token } = $("#live", page).dataset;
   Object.assign(feed.dataset, { url, after, page: newest, layout: token });

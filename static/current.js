@@ -16,7 +16,7 @@ const graceMs = 3000; // before the page says that it is behind
 
 const note = /** @type {HTMLElement} */ (document.getElementById("behind"));
 const { feed = "", every } = note.dataset;
-const hasRowFeed = () => document.querySelector("#live[data-url]") !== null; // which renews the status itself
+const hasRowFeed = () => document.querySelector("#rows") !== null; // which renews the status itself
 
 const state = perList(() => ({
   url: note.dataset.url ?? "",

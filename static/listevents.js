@@ -3,6 +3,7 @@
 // sends these events to the window, in this order:
 //
 //   listrequest  another list was asked for; the old one is still shown
+//   badtime      the server has refused its time range; cancel the event to stay on this list
 //   listcancel   it will not come
 //   listcheck    it has arrived; detail is a Check. Cancel the event to load the page instead
 //   beforelist   it is about to be shown; detail is its Document, which a listener may still change

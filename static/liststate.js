@@ -66,11 +66,11 @@ function noteTarget() {
  * @param {() => void} replace
  */
 export function resetAround(replace) {
-  const drafts = new Map([...typed].map((field) => [field, field.value]));
+  const values = new Map([...typed].map((field) => [field, field.value]));
   replace();
 
   for (const field of $$(fields)) {
-    const draft = drafts.get(field);
+    const draft = values.get(field);
     if (draft === undefined) revert(field);
     else if (field.value !== draft) field.value = draft;
   }
@@ -93,6 +93,9 @@ export function noteTyping(field) {
   typed.add(field);
   sent.delete(field);
 }
+
+/** The fields with input that the user has not sent. */
+export const drafts = () => [...typed];
 
 // On the window, because emptying a search sends its form first, and the user may go on typing.
 addEventListener("input", (event) => noteTyping(/** @type {Field} */ (event.target)));

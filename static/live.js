@@ -1,10 +1,11 @@
-// The live feed: rows put above the others as they arrive, at the pace this browser paints them.
+// The live feed: rows put above the others as they arrive, at the pace this browser paints them. A list whose rows
+// stand still has the same feed without rows, and standing.js offers what that has counted.
 import { $, announce, count, num, put, root, seqIn, tell } from "./dom.js";
-import { eachList, fetchForList, isUpdating } from "./listevents.js";
+import { eachList, fetchForList } from "./listevents.js";
 import { perList } from "./liststate.js";
 import * as morph from "./morph.js";
-import { isUnreachable, report, tellNews } from "./outage.js";
-import { keepPause, listHeaders, noteRestart, wasPaused } from "./place.js";
+import { isUnreachable, report } from "./outage.js";
+import { keepPause, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
 import { showList } from "./update.js";
@@ -17,13 +18,19 @@ const scroll = $("#scroll");
 const pill = $("#pill");
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
-const feed = perList(() => ({
+export const feed = perList(() => ({
   after: 0, // everything up to it is on the page or in waiting: a number, or of several sources a text
   stays: false, // the reader has opened a message or gone from a row to a control, and has not asked for newer ones since
   waiting: [], // batches that came while paused, oldest first: {html, count, missed}
   fresh: 0, // messages in waiting, shown or not
   unsaid: 0,
+  unsure: false, // some messages came too fast to be looked at
+  loading: undefined, // whether the first read lasts, once the explorer has said so
+  stale: false, // numbers on this page mean other messages now; see restart.js
+  status: {}, // the parts around the rows that are not in place yet, because the reader was in them
 }));
+
+const feedURL = () => button.dataset.url || button.dataset.counts;
 
 let socket = null;
 let byHand = false;
@@ -45,8 +52,8 @@ const reading = () => root.dataset.view === "message";
 
 /** Whether the reader is somewhere that new rows would push away. */
 function busy() {
-  feed.stays ||= reading();
-  if (feed.stays) return true;
+  feed.stays ||= reading() && Boolean(button.dataset.url);
+  if (feed.stays || reading()) return true;
 
   const away = wide.matches ? scroll.scrollTop > 8 : scroll.getBoundingClientRect().top < -40;
   const selection = getSelection();
@@ -54,7 +61,7 @@ function busy() {
 }
 
 /** Rows do not move while one is aimed at, nor between press and release: the click would be on another. */
-const paused = () => byHand || held || aiming > 0 || busy();
+export const paused = () => byHand || held || aiming > 0 || busy();
 
 const resumable = () => byHand || (busy() && !reading());
 
@@ -85,10 +92,10 @@ function label(element, text) {
 }
 
 function draw() {
-  if (!button.dataset.url) return;
-  const still = paused();
   const dead = lost();
   report("feed", dead ? `No updates since ${moment(new Date(heard))}.` : "");
+  if (!button.dataset.url) return;
+  const still = paused();
   if (still) button.dataset.paused = byHand ? "button" : "auto";
   else delete button.dataset.paused;
   label($(".word", button), dead ? root.dataset.ended || "Reconnecting" : resumable() ? "Resume" : polls ? "Every 5 s" : "Pause");
@@ -98,9 +105,10 @@ function draw() {
 }
 
 function take(batch) {
-  feed.waiting.push(batch);
   feed.fresh += batch.count + batch.missed;
   feed.unsaid += batch.count + batch.missed;
+  if (!button.dataset.url) return;
+  feed.waiting.push(batch);
   let kept = 0;
   // What would fall off the end of the page need not wait for it.
   for (let i = feed.waiting.length - 1; i >= 0; i--) {
@@ -120,17 +128,13 @@ function flush() {
   scroll.classList.remove("bare");
   const before = rows.firstElementChild;
   // Nobody scrolls through what rushes past: where a part of it is left out, a screenful is enough, and drawn sooner.
-  const most = feed.waiting.length === 1 && feed.waiting[0].missed ? innerHeight / 24 : maxRows;
-  const hasOlder = feed.waiting.some((batch) => batch.hasOlder);
-  for (const batch of feed.waiting) {
-    if (batch.anew) rows.replaceChildren();
-    rows.insertAdjacentHTML("afterbegin", batch.html + (batch.missed ? gap(batch) : ""));
-  }
+  const most = !polls && feed.waiting.length === 1 && feed.waiting[0].missed ? innerHeight / 24 : maxRows;
+  for (const batch of feed.waiting) rows.insertAdjacentHTML("afterbegin", batch.html + (batch.missed ? gap(batch) : ""));
   feed.waiting = [];
   feed.fresh = 0;
   button.dataset.after = feed.after; // where the feed continues if Back restores these rows
   // What has no place here any more is a page away.
-  if ((hasOlder || rows.children.length > most) && !$("#older a")) $("#older").innerHTML = '<a class="button" rel="next">Older</a>';
+  if (rows.children.length > most && !$("#older a")) $("#older").innerHTML = '<a class="button" rel="next">Older</a>';
   while (rows.children.length > most) rows.lastElementChild.remove();
   const added = [];
   for (let row = rows.firstElementChild; row && row !== before; row = row.nextElementSibling) added.push(row);
@@ -191,15 +195,11 @@ function hear() {
   if (dead) draw();
 }
 
-// Numbers on this page mean other messages now.
-function restarted() {
-  noteRestart();
-  if (!isUpdating()) location.reload(); // or else the list that is on its way is loaded
-}
-
-function receive(event) {
+function receive(message) {
   hear();
-  const message = JSON.parse(event.data);
+  if (message.t === "reset") Object.assign(feed, { stale: true, loading: undefined });
+  if (message.t === "status") feed.loading = Boolean(message.loading);
+  if (feed.stale) return;
   switch (message.t) {
     case "rows":
       feed.after = upTo(message.to);
@@ -210,55 +210,57 @@ function receive(event) {
       break;
     case "gap":
       feed.after = upTo(message.to);
-      take({ html: "", count: 0, missed: message.count || 0, to: message.to });
+      if (button.dataset.url) take({ html: "", count: 0, missed: message.count || 0, to: message.to });
+      else feed.unsure ||= message.reason === "behind";
       break;
     case "status":
-      status(message);
-      break;
-    case "reset":
-      restarted();
+      Object.assign(feed.status, message);
+      status();
       break;
   }
 }
 
-function status(message) {
+// The explorer sends a part only when it changes, so one that cannot be shown now is kept for later.
+function status() {
+  const { html, sources, total } = feed.status;
   const broker = $("#broker");
-  if (message.html && broker && !$("#safety:popover-open")) {
+  const waits = $("#safety:popover-open, #broker form:focus-within"); // Enter would press what has taken a button's place
+  if (html && broker && !waits) {
     if (broker.contains(document.activeElement) || $("#bypass, #why")) {
-      morph.status(message.html);
+      morph.status(html);
     } else {
-      broker.outerHTML = message.html;
+      broker.outerHTML = html;
     }
     if (!$("[data-healthy]")) $("#causes")?.removeAttribute("hidden");
   }
-  put("#sources", message.sources);
-  summary(message);
+  put("#sources", sources);
+  feed.status = { html: waits && html, total: !summary(feed.status) && total };
 }
 
-// Where something between the browser and the explorer does not pass websockets, the newest page is asked for instead.
+/** The address of the feed, from where this page has got. */
+function address() {
+  const url = new URL(feedURL(), location.origin);
+  url.searchParams.set("after", feed.after);
+  url.searchParams.set("run", button.dataset.run);
+  return url;
+}
+
+// Where something between the browser and the explorer does not pass websockets, their messages are asked for instead.
 async function poll() {
-  if (attempts < 2 || !button.dataset.url || document.hidden || root.dataset.ended || isUnreachable()) return;
+  if (attempts < 2 || document.hidden || root.dataset.ended || isUnreachable()) return;
   try {
-    const url = new URL(button.dataset.page, location);
-    for (const column of new URL(button.dataset.url, location).searchParams.getAll("telling")) url.searchParams.append("telling", column);
-    const { response: answer, text } = await fetchForList(url, { headers: listHeaders(), signal: AbortSignal.timeout(10000) });
-    if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) return restarted(); // not a proxy's 404: the queue is closed
+    const from = address().href;
+    const { response: answer, text } = await fetchForList(from.replace("/live?", "/poll?"), { signal: AbortSignal.timeout(10000) });
+    // Not a proxy's answer: the queue is closed, or a restart has forgotten the key of a long filter.
+    if ([404, 410].includes(answer.status) && answer.headers.has("Content-Security-Policy")) {
+      return Object.assign(feed, { stale: true, loading: false });
+    }
     if (!answer.ok) throw answer;
-    const page = new DOMParser().parseFromString(text, "text/html");
-    const to = cursor($("#live", page).dataset.after);
-    if (attempts < 2) return; // the websocket is back
-    if ($("#live", page).dataset.run !== button.dataset.run) return restarted();
+    if (attempts < 2 || from !== address().href) return; // the websocket is back, or another poll was faster
+    const messages = JSON.parse(text);
     if (!polls) tell("WebSocket unavailable: polling every 5 s");
     polls = true;
-    hear();
-    const all = [...$("#rows", page).children].filter((row) => row.dataset.seq);
-    // Of several sources the page is shown whole: only the explorer knows what is new on it.
-    const added = typeof to === "number" ? all.filter((row) => seqIn(row.dataset.seq) > feed.after) : to === feed.after ? [] : all;
-    feed.after = to;
-    const [keys, chart, total] = ["#names", "#chart", "#total"].map((part) => $(part, page)?.innerHTML);
-    status({ html: $("#broker", page)?.outerHTML, keys, chart, total });
-    const html = added.map((row) => row.outerHTML).join("");
-    if (html) take({ html, count: added.length, missed: 0, anew: added.length === all.length, hasOlder: !!$("#older a", page) });
+    messages.forEach(receive);
   } catch (error) {
     polls &&= error.name === "AbortError"; // another list has come
   }
@@ -267,12 +269,10 @@ async function poll() {
 
 function connect() {
   clearTimeout(timer);
-  if (socket || !button.dataset.url || document.hidden || root.dataset.ended) return;
-  const url = new URL(button.dataset.url, location);
+  if (socket || document.hidden || root.dataset.ended) return;
+  const url = address();
   url.protocol = location.protocol === "https:" ? "wss:" : "ws:";
   const from = feed.after;
-  url.searchParams.set("after", from);
-  url.searchParams.set("run", button.dataset.run);
   if (calm.matches) url.searchParams.set("slow", "1");
   const ws = new WebSocket(url);
   socket = ws;
@@ -287,7 +287,7 @@ function connect() {
     polls = false;
     draw();
   };
-  ws.onmessage = (event) => socket === ws && receive(event);
+  ws.onmessage = (event) => socket === ws && receive(JSON.parse(event.data));
   ws.onclose = () => {
     if (socket === ws) retry();
   };
@@ -304,6 +304,7 @@ function retry() {
 /** A connection may be dead without an end: a network that is gone, an explorer that stands still. */
 function watch() {
   if (socket && Date.now() - Math.max(heard, called) > 20000) retry();
+  status();
   draw();
 }
 
@@ -344,7 +345,7 @@ export function toggle() {
 
 /** Shows what waits; the feed stays paused if it was paused by hand, or a message is open. */
 export function showNew() {
-  if (!button?.dataset.url) return;
+  if (!button?.dataset.url) return pill?.hidden || dispatchEvent(new Event("shownew"));
   if (rows.contains(document.activeElement)) document.activeElement.blur();
   if (rows.contains(getSelection().anchorNode)) getSelection().removeAllRanges();
   feed.stays = false;
@@ -354,22 +355,11 @@ export function showNew() {
   draw();
 }
 
-/** Says why the page has loaded itself again. */
-function noticeRestart() {
-  const before = sessionStorage.getItem("headerglass-restarted");
-  const [started] = button.dataset.run.split("~");
-  sessionStorage.removeItem("headerglass-restarted");
-  if (!before || before.startsWith(started)) return;
-
-  tellNews(`headerglass restarted at ${moment(new Date(started))}`);
-}
-
 export function start() {
   if (!button) return;
   button.addEventListener("click", toggle);
   // Taking the focus from the rows would turn Resume into Pause before the click.
   button.addEventListener("mousedown", (event) => event.preventDefault());
-  noticeRestart();
   if (!rows) return;
   $("button", pill).addEventListener("click", showNew);
   for (const [target, type] of [[scroll, "scroll"], [document, "scroll"], [document, "selectionchange"], [rows, "focusin"], [rows, "focusout"]]) {
@@ -420,7 +410,7 @@ function subscribe(update) {
   if (update && !polls) attempts = 0;
   report("feed", "");
   feed.after = cursor(button.dataset.after);
-  byHand = wasPaused();
+  byHand = Boolean(button.dataset.url) && wasPaused();
   feed.stays = button.dataset.paused === "auto"; // of the rows that Back has restored
   draw();
   connect();

@@ -83,8 +83,6 @@ function removed(node) {
  * @param {string} html
  */
 export function status(html) {
-  if (document.activeElement?.closest("#broker form")) return; // Enter would press what has taken this button's place
-
   const page = new DOMParser().parseFromString(html, "text/html");
 
   const shown = document.getElementById("broker");

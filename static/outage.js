@@ -32,7 +32,7 @@ function notice() {
   if (!troubles.size) return news;
 
   const reason = troubles.get("probe") ?? troubles.get("list") ?? troubles.get("message") ?? troubles.get("restart");
-  let next = "The page keeps trying.";
+  let next = troubles.size === 1 && troubles.has("restart") ? "" : "The page keeps trying.";
   if (troubles.has("list")) next = "The page keeps trying, and then shows what you have asked for.";
   if (hasRefused) next = "The page keeps trying; repeat your click when this notice has gone.";
   return [reason, troubles.get("feed"), next].filter(Boolean).join(" ");

@@ -3,40 +3,14 @@
 // forms from leading to the browser's error page.
 import { isPlainClick } from "./clicks.js";
 import { $ } from "./dom.js";
-import { fetchForList, isUpdating } from "./listevents.js";
-import { isLost, isProbeRefused, leave, probe, report, troubleOf } from "./outage.js";
-import { noteRestart } from "./place.js";
+import { isLost, isProbeRefused, leave, probe } from "./outage.js";
 
 const pulseMs = 2000;
 
-const hasFeed = () => Boolean($("#rows") && $("#live[data-url]"));
+const hasFeed = () => Boolean($("#rows"));
 
 function beat() {
   if (!document.hidden && (isLost() || !hasFeed())) probe();
-}
-
-/** A list without a feed is not told of a restart. It is loaded again once the new run has read its messages. */
-async function followRestart() {
-  if (!$("#rows") || hasFeed() || isUpdating()) return report("restart", "");
-
-  const feed = $("#live").dataset;
-  const firstPage = new URL(feed.page, location.origin);
-  firstPage.search ||= "view=list"; // the bare URL may lead to Failures
-  const answer = await fetchForList(firstPage).catch(() => null);
-  if (!answer || answer.response.status === 401) return report("restart", "");
-
-  const next = $("#live", new DOMParser().parseFromString(answer.text, "text/html"))?.dataset;
-  if (next?.run === feed.run) return report("restart", "");
-
-  const trouble = troubleOf(answer.response);
-  if (trouble || (next && "loading" in next)) {
-    report("restart", trouble || "headerglass has restarted, and is reading the messages again.");
-    setTimeout(followRestart, pulseMs);
-    return;
-  }
-
-  noteRestart();
-  location.reload();
 }
 
 /** @param {MouseEvent} event */
@@ -70,7 +44,6 @@ function holdForm(event) {
 setInterval(() => isProbeRefused() || beat(), pulseMs);
 document.addEventListener("visibilitychange", beat);
 addEventListener("outage", beat);
-addEventListener("reachable", followRestart);
 
 // Other scripts would take a POST for sent, so it is held first. Of the rest, only what none of them has taken is held.
 addEventListener("submit", (event) => /** @type {Element} */ (event.target).matches("[method=post]") && holdForm(event), { capture: true });

@@ -45,13 +45,15 @@ export function summarise() {
 
 let brushing = false;
 
-/** Puts in place what was counted since the page was drawn. */
+/** Puts in place what was counted since the page was drawn, and reports whether the total is. */
 export function summary(counted) {
-  if (isUpdating()) return; // these counts are of the list that is about to go
+  if (isUpdating()) return false; // these counts are of the list that is about to go
   if (!brushing) put("#chart", counted.chart);
   if (counted.keys) import("./facets.js").then((module) => module.recount(counted.keys));
-  const redrive = put("#total", counted.total) && $("#redrive-list");
+  const isShown = put("#total", counted.total);
+  const redrive = isShown && $("#redrive-list");
   if (redrive) redrive.textContent = redrive.textContent.replace(/[\d,]+/, $("#total strong")?.textContent.trim());
+  return isShown;
 }
 
 /** Fetches the counts that took too long for the page. */

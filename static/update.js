@@ -111,17 +111,22 @@ function awaitRelease() {
  * @param {URL} url
  * @param {boolean} returns
  * @param {AbortSignal} signal
- * @returns {Promise<{page: Document, url: URL} | null>} null if only a load can show the answer
+ * @returns {Promise<{page?: Document, url: URL, isGone?: boolean, badTime?: string | null}>} without a page if only a
+ *   load can show the answer. If the URL's message is gone, the answer is its list alone.
  */
 async function fetchPage(url, returns, signal) {
   // The page's own URL may have a login, which fetch refuses.
   const answer = await fetchUntilAnswered(location.origin + url.pathname + url.search, signal);
-  if (!answer?.response.ok) return null;
+  const headers = answer?.response.headers;
+  const alone = headers?.get("Headerglass-List");
+  const wantsUnread = headers?.has("Headerglass-Unread") && url.pathname !== shownURL.pathname; // its page offers to read it
+  if (alone && !wantsUnread) return { ...(await fetchPage(new URL(alone, url), returns, signal)), isGone: true };
+  if (!answer?.response.ok) return { url, badTime: headers?.get("Headerglass-Bad-Time") };
 
   const page = new DOMParser().parseFromString(answer.text, "text/html");
   const check = { url: new URL(url.hash, answer.response.url), queue: page.documentElement.dataset.queue, returns };
   const { href } = check.url;
-  if (!hasSameShape(page) || !send("listcheck", check)) return null;
+  if (!hasSameShape(page) || !send("listcheck", check)) return { url };
 
   return check.url.href === href ? { page, url: check.url } : fetchPage(check.url, returns, signal);
 }
@@ -145,7 +150,9 @@ async function fetchList(url, control, returns) {
     list = await fetchPage(url, returns, signal);
     await released;
     signal.throwIfAborted();
-    if (!list) return load(url);
+    if (list.badTime && control?.id === "filter" && !send("badtime", list.badTime)) return cancel();
+    if (list.isGone) sessionStorage.setItem("headerglass-gone", "1"); // for restart.js
+    if (!list.page) return load(list.url);
 
     enter(list.url, returns); // Safari throws if that happens too often
   } catch {
@@ -236,7 +243,9 @@ function loadsInstead({ status, headers }) {
   const current = headers.get("Headerglass-Load");
   if (!current && status !== 401) return false;
 
-  load(new URL(current ?? "", location.href));
+  const url = new URL(current ?? "", location.href);
+  if (current) fetchList(url, undefined, false); // which loads the list alone if the message is gone
+  else load(url);
   return true;
 }
 

@@ -306,6 +306,7 @@ func arrayServer(t *testing.T) *httptest.Server {
 		}
 	})
 	mux.HandleFunc("GET /m/{seq}/headers.bin", func(w http.ResponseWriter, r *http.Request) { w.Write(table) })
+	mux.Handle("GET /live", fixtureServer(t, silent, nil).Config.Handler)
 	mux.HandleFunc("GET /static/{name}", func(w http.ResponseWriter, r *http.Request) {
 		f, ok := assets.Lookup(r.PathValue("name"))
 		if !ok {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,32 +46,53 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		return errOrigin
 	}
 	searching := s.searching() // before the sources are taken
-	req, err := s.params.Parse(r)
+	req, after, err := s.parseFeed(r)
 	if err != nil {
 		return err
 	}
+	if format := r.URL.Query().Get("format"); format == "flat" {
+		return s.serveFlatFeed(w, r, req, after)
+	} else if format == "version" {
+		return s.serveVersionFeed(w, r)
+	} else if !feedsList(r) {
+		return params.Invalid("format", "The parameter format must be flat, version or count, or be left out.")
+	}
+	stream, page := s.listStream(r, req, after, searching)
+	defer s.parts.close(page)
+	return feedError(s.live.Serve(w, r, stream))
+}
+
+// feedsList reports whether r is for the feed of a list, with or without rows.
+func feedsList(r *http.Request) bool {
+	format := r.URL.Query().Get("format")
+	return format == "" || format == address.FormatCount
+}
+
+// parseFeed returns a request without its cursors, and where its feed begins.
+func (s *Server) parseFeed(r *http.Request) (req params.Request, after sources.Position, err error) {
+	if req, err = s.params.Parse(r); err != nil {
+		return req, nil, err
+	}
 	// Links in what is streamed lead to the newest page, not to the cursor.
-	after, addr := req.Query.Over, clientOf(r)
+	after = req.Query.Over
 	if !r.URL.Query().Has("after") {
 		after = req.View.End()
 	} else if after == nil {
 		after = make(sources.Position, len(req.View.End()))
 	}
-	if r.URL.Query().Get("format") == "" {
+	if feedsList(r) {
 		hideLeft(&req)
 	}
 	req.DropCursors()
 	req.View = req.View.At(nil) // or it would keep what is evicted while the feed lasts
-	if format := r.URL.Query().Get("format"); format == "flat" {
-		return s.serveFlatFeed(w, r, req, after)
-	} else if format == "version" {
-		return s.serveVersionFeed(w, r)
-	} else if format != "" {
-		return params.Invalid("format", "The parameter format must be flat or version, or be left out.")
-	}
-	view, together := req.View, req.Together
-	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r), mayAct: s.mayAct(r)})
-	defer s.parts.close(page)
+	return req, after, nil
+}
+
+// listStream describes the feed of a list. The caller closes the page in s.parts.
+func (s *Server) listStream(r *http.Request, req params.Request, after sources.Position, searching bool) (live.Stream, *livePage) {
+	view, together, addr := req.View, req.Together, clientOf(r)
+	countsOnly := r.URL.Query().Get("format") == address.FormatCount
+	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r), mayAct: s.mayAct(r), countsOnly: countsOnly})
 	drawn := page.req
 	drawn.Telling = req.Telling
 	layout := layoutOf(r.Context(), &drawn, listwidth.Frame{}, nil)
@@ -116,7 +138,11 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	if r.URL.Query().Get("slow") == "1" {
 		stream.Interval = live.SlowInterval
 	}
-	return feedError(s.live.Serve(w, r, stream))
+	if countsOnly {
+		stream.Rows, stream.Interval = nil, live.SlowInterval
+		stream.Filter, stream.Undecided = req.Query.FilterWithRange(), req.Damaged
+	}
+	return stream, page
 }
 
 // serveFlatFeed streams whole messages to a program.
@@ -152,6 +178,7 @@ func feedError(err error) error {
 type liveParts struct {
 	mu    sync.Mutex
 	pages map[feedKey]*livePage // guarded by mu
+	kept  int                   // guarded by mu; pages that wait for their next poll
 
 	countsSlowly atomic.Bool // see liveCounts.busy
 }
@@ -161,6 +188,8 @@ type feedKey struct {
 	source string
 	params string // of the address
 	zone   string // which a cookie may set
+	// members tells the sources from those that the same address had before one was opened or closed.
+	members string
 
 	hidesLeft bool
 	feedState
@@ -171,6 +200,8 @@ type feedState struct {
 	searching bool // when the feed began
 	mayCopy   bool
 	mayAct    bool
+	// countsOnly is set for a list whose rows stand still. Its chart and its sidebar then do so too.
+	countsOnly bool
 }
 
 // livePage is the newest drawing for one address.
@@ -180,6 +211,8 @@ type livePage struct {
 	links address.Links
 	share *budget.Share // of what is drawn
 	feeds int           // open with this address; guarded by liveParts.mu
+	// expiry ends the wait for the next poll, which counts as a feed. It is guarded by liveParts.mu.
+	expiry *time.Timer
 
 	mu     sync.Mutex
 	drawn  time.Time      // guarded by mu; zero before the first
@@ -197,7 +230,8 @@ const (
 
 // open is the page of what req asks for, for one more feed.
 func (l *liveParts) open(s *Server, req params.Request, addr string, state feedState) *livePage {
-	key := feedKey{req.Source, req.State.Encode(), req.Location().String(), req.HidesLeft, state}
+	members := req.View.Text(slices.Repeat(sources.Position{1}, len(req.View.Archives())))
+	key := feedKey{req.Source, req.State.Encode(), req.Location().String(), members, req.HidesLeft, state}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.pages[key]
@@ -217,7 +251,7 @@ func (l *liveParts) open(s *Server, req params.Request, addr string, state feedS
 			links: s.links(&req),
 			share: s.budget.Open(budget.Feed, addr),
 
-			counts: liveCounts{count: countPart, now: s.cfg.Now, busy: &l.countsSlowly},
+			counts: liveCounts{count: countPart, now: s.cfg.Now, busy: &l.countsSlowly, onlyTotal: state.countsOnly},
 		}
 		l.pages[key] = p
 	}
@@ -269,7 +303,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	if err := shell.StatusStrip(frame).Render(rights, &buf); err != nil {
 		return st, err
 	}
-	st.HTML = buf.String()
+	st.HTML, st.Loading = buf.String(), frame.Broker.InFirstRead()
 	buf.Reset()
 	if err := listing.Overview(s.overview(), links).Render(ctx, &buf); err != nil {
 		return st, err
@@ -277,7 +311,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	st.Sources = buf.String()
 	req.View = v // that of a live feed has no messages
 	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != "" || req.Find != "" || listsBody(&req)
-	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
+	if !partial && !page.key.countsOnly && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows
 			page.keys = now
 		}
@@ -332,7 +366,7 @@ func drawCounts(ctx context.Context, st *live.Fragments, counted liveSummary, re
 func (p *livePage) afford(st live.Fragments) live.Fragments {
 	n := int64(len(st.HTML) + len(st.Sources) + len(st.Keys) + len(st.Chart) + len(st.Facet) + len(st.Total))
 	if n > p.bytes && !p.share.TryGrow(n-p.bytes) {
-		st = live.Fragments{HTML: st.HTML}
+		st = live.Fragments{HTML: st.HTML, Loading: st.Loading}
 		n = 0
 	}
 	if n < p.bytes {

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -54,7 +55,10 @@ type liveCounts struct {
 	now   func() time.Time
 	// busy is shared by all pages, so that their slow counts take only one query slot.
 	busy *atomic.Bool
+	// onlyTotal leaves out the other parts, and counts again only if the messages have changed.
+	onlyTotal bool
 
+	shown     string // the stateOf the messages whose total the page has
 	nextRound time.Time
 	slow      map[livePart]*slowPart
 	running   *slowCount // or nil
@@ -75,6 +79,7 @@ type slowCount struct {
 	begun time.Time
 	end   sources.Position // of the messages that it counted
 	kept  uint64
+	state string
 
 	took time.Duration
 	sum  summary
@@ -90,6 +95,7 @@ type liveSummary struct {
 	// totalAsOf and matchesAsOf say when those parts were counted, if that is long ago.
 	totalAsOf, matchesAsOf time.Time
 	kept                   uint64 // when the total was counted
+	state                  string // likewise
 }
 
 // update starts the counts that are due, for one of so many pages. Between two rounds, its result has nothing.
@@ -97,7 +103,11 @@ func (c *liveCounts) update(ctx context.Context, req params.Request, pages int) 
 	if err := c.collectSlow(req, pages); err != nil {
 		return liveSummary{}, err
 	}
-	defer c.startSlow(ctx, req) // after the round, which it would slow down
+	state := c.stateOf(req)
+	if state != "" && state == c.shown {
+		return liveSummary{}, nil
+	}
+	defer c.startSlow(ctx, req, state) // after the round, which it would slow down
 
 	begun := c.now()
 	if begun.Before(c.nextRound) {
@@ -117,7 +127,20 @@ func (c *liveCounts) update(ctx context.Context, req params.Request, pages int) 
 	case err != nil:
 		return liveSummary{}, err
 	}
-	return c.combine(req, counted), nil
+
+	live := c.combine(req, counted, state)
+	c.shown = live.state
+	return live, nil
+}
+
+// stateOf changes whenever the total of req may have. It is "" if the page is to count regardless.
+func (c *liveCounts) stateOf(req params.Request) string {
+	if !c.onlyTotal || req.Query.Filter.ReadsClock() {
+		return ""
+	}
+
+	status := req.View.Status()
+	return fmt.Sprint(req.View.End(), req.View.Kept(), status.Left, status.ReadAt.Unix(), status.Notes)
 }
 
 // pauseAfter returns how long after the start of a count the next one may start, if it has a page's whole share.
@@ -142,13 +165,7 @@ func quickLimit(req params.Request, part livePart) time.Duration {
 func (c *liveCounts) round(ctx context.Context, req params.Request, pages int) (counted map[livePart]summary, took time.Duration, err error) {
 	counted = map[livePart]summary{}
 
-	// The matches follow the header that splits their chart, to know whether that is slow.
-	var parts []livePart
-	for _, name := range req.OpenFacets() {
-		parts = append(parts, headerPart(name))
-	}
-
-	for _, part := range append(parts, matchesPart(), totalPart()) {
+	for _, part := range c.partsOf(req) {
 		_, hasMatches := counted[matchesPart()]
 		if c.slow[part] != nil || (part.isTotal && hasMatches) {
 			continue
@@ -174,6 +191,18 @@ func (c *liveCounts) round(ctx context.Context, req params.Request, pages int) (
 	return counted, took, nil
 }
 
+func (c *liveCounts) partsOf(req params.Request) (parts []livePart) {
+	if c.onlyTotal {
+		return []livePart{totalPart()}
+	}
+
+	// The matches follow the header that splits their chart, to know whether that is slow.
+	for _, name := range req.OpenFacets() {
+		parts = append(parts, headerPart(name))
+	}
+	return append(parts, matchesPart(), totalPart())
+}
+
 func (c *liveCounts) splitsQuickly(req params.Request) bool {
 	return req.Facet != "" && c.slow[headerPart(req.Facet)] == nil
 }
@@ -189,7 +218,7 @@ func (c *liveCounts) markSlow(part livePart, begun time.Time, spent time.Duratio
 }
 
 // startSlow starts to count the slow part that has been due longest.
-func (c *liveCounts) startSlow(ctx context.Context, req params.Request) {
+func (c *liveCounts) startSlow(ctx context.Context, req params.Request, state string) {
 	now := c.now()
 	var part livePart
 	var due *slowPart
@@ -209,7 +238,7 @@ func (c *liveCounts) startSlow(ctx context.Context, req params.Request) {
 
 	// Other feeds of the page may outlive the one that asks.
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	run := &slowCount{job: job, cancel: cancel, done: make(chan struct{}), begun: now, end: req.View.End(), kept: req.View.Kept()}
+	run := &slowCount{job: job, cancel: cancel, done: make(chan struct{}), begun: now, end: req.View.End(), kept: req.View.Kept(), state: state}
 	c.running = run
 
 	go func() {
@@ -256,7 +285,7 @@ func (c *liveCounts) collectSlow(req params.Request, pages int) error {
 }
 
 // combine joins the parts of a round and the last results of the slow ones.
-func (c *liveCounts) combine(req params.Request, counted map[livePart]summary) liveSummary {
+func (c *liveCounts) combine(req params.Request, counted map[livePart]summary, state string) liveSummary {
 	matches, hasMatches := c.newest(matchesPart(), req, counted)
 	live := liveSummary{summary: matches.sum, matchesAsOf: matches.asOf, hasChart: hasMatches, hasSidebar: hasMatches}
 
@@ -268,6 +297,10 @@ func (c *liveCounts) combine(req params.Request, counted map[livePart]summary) l
 	live.Total = total.sum.Total
 	live.totalAsOf = total.asOf
 	live.kept = total.kept
+	live.state = total.state
+	if _, isNew := counted[totalPart()]; isNew {
+		live.state = state
+	}
 
 	live.facets = map[string]*listing.Facet{}
 	for _, name := range req.OpenFacets() {
@@ -294,6 +327,7 @@ type partResult struct {
 	begun time.Time
 	asOf  time.Time // begun if the page must say so, or else zero
 	kept  uint64
+	state string // of a slow part
 }
 
 func (c *liveCounts) newest(part livePart, req params.Request, counted map[livePart]summary) (_ partResult, ok bool) {
@@ -306,7 +340,7 @@ func (c *liveCounts) newest(part livePart, req params.Request, counted map[liveP
 	if slow == nil || slow.last == nil {
 		return partResult{}, false
 	}
-	return partResult{sum: slow.last.sum, begun: slow.last.begun, asOf: slow.asOf(req.View, now), kept: slow.last.kept}, true
+	return partResult{sum: slow.last.sum, begun: slow.last.begun, asOf: slow.asOf(req.View, now), kept: slow.last.kept, state: slow.last.state}, true
 }
 
 // asOf returns the time of the last count if messages have come or gone since, and it is old or will be before the

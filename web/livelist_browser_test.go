@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -155,9 +156,33 @@ func TestBrowserPollsWithoutWebsockets(t *testing.T) {
 		close(arrived)
 		doIn(t, ctx, firstRowIs(100))
 
-		clickToLoad(t, ctx, "#older a")
+		clickToLoad(t, ctx, "#rows .gap a")
 		if got := evaluateIn[[]int](t, ctx, shownNumbers); len(got) == 0 || got[0] != 50 {
-			t.Errorf("Older shows %v, want 50 and older", got)
+			t.Errorf("the gap leads to %v, want 50 and older", got)
+		}
+	})
+}
+
+func TestBrowserPauseWithoutWebsocketsCountsEveryArrival(t *testing.T) {
+	testtier.Exhaustive(t)
+	eachLiveList(t, func(t *testing.T, ctx context.Context, list liveList) {
+		server := list.handler
+		list.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.Header.Del("Upgrade")
+			server.ServeHTTP(w, r)
+		})
+
+		list.addAll(1, 60)
+		list.open(t, ctx)
+		doIn(t, ctx, until(`document.querySelector("#live").innerText === "Every 5 s"`), browsertest.Click("#live"))
+		list.addAll(61, 180)
+		doIn(t, ctx, until(`document.querySelector("#pill").textContent === "Show 120 new"`), firstRowIs(60))
+
+		doIn(t, ctx, browsertest.Click("#live"), firstRowIs(180))
+		const accounted = `[...document.querySelectorAll("#rows .gap")].reduce((n, gap) => n + parseInt(gap.textContent), 0) + ` +
+			shownNumbers + `.filter((n) => n > 60).length`
+		if got := evaluateIn[int](t, ctx, accounted); got != 120 {
+			t.Errorf("the new rows and their gaps make %d, want 120", got)
 		}
 	})
 }

@@ -83,6 +83,7 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	}
 	frame.Reload = errors.Is(f.Err, sources.ErrStillReading)
 	frame.Title = problem.Title
+	describeToScript(w.Header(), f, frame.Links)
 	page := views.ErrorPage(frame, problem)
 	if params.WantsPart(r) {
 		page = views.InspectorPane(frame.Links, nil, problem)

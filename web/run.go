@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -18,6 +19,26 @@ const (
 
 // loadHeader gives a script the URL of the page that must be loaded in place of its own.
 const loadHeader = "Headerglass-Load"
+
+// The headers with which an error page lets a script keep its list.
+const (
+	listHeader    = "Headerglass-List"     // the URL of the list without its message, which is no longer stored
+	unreadHeader  = "Headerglass-Unread"   // that message may be in the queue, and the error page offers to read it
+	badTimeHeader = "Headerglass-Bad-Time" // a field of the time menu, a space, and what is wrong with it
+)
+
+// describeToScript sets those headers for the error of a page.
+func describeToScript(h http.Header, f failure, links address.Links) {
+	if f.Status == http.StatusGone && lacksMessage(f.Err) {
+		h.Set(listHeader, links.MessageList())
+	}
+	if errors.Is(f.Err, sources.ErrUnread) {
+		h.Set(unreadHeader, "true")
+	}
+	if wrong, ok := errors.AsType[*params.Error](f.Err); ok && wrong.BesideField != "" {
+		h.Set(badTimeHeader, wrong.Name+" "+wrong.BesideField)
+	}
+}
 
 // runOf identifies the numbering of a list's messages. It begins anew with each start of the explorer, and each time
 // that a queue is opened from the page.

@@ -313,7 +313,10 @@ func (s *Server) Sources() *sources.Set { return s.sources }
 func (s *Server) FullDecodes() uint64 { return s.fullDecodes.Load() }
 
 // Close ends the live feeds and returns when they are gone.
-func (s *Server) Close() { s.live.Close() }
+func (s *Server) Close() {
+	s.live.Close()
+	s.parts.expireAll()
+}
 
 // HTTPServer returns an http.Server for h with a time-out on everything that
 // a peer can drag out and a limit on everything that it can send. When h is a

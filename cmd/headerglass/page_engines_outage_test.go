@@ -80,7 +80,7 @@ func (j *listJourney) awaitLoad() {
 // their imports, which the browser reports as errors.
 const hasScripts = `[
 	"pulse", "drop", $("html[data-heartbeat]") && "heartbeat", $("#inspector") && "pagekeys",
-	...($("#rows") ? ["columns", "alike", "exports", "facets", "ranking", "lines", "newtab"] : []),
+	...($("#rows") ? ["columns", "alike", "exports", "facets", "ranking", "lines", "newtab", "standing", "restart", "timerange"] : []),
 ].every((name) => !name || performance.getEntriesByType("resource").some((r) => r.name.includes("/" + name + ".")))`
 
 // awaitParameter waits for a list with this parameter, which must have come without a page load.

@@ -38,9 +38,14 @@ func (q *Filter) Properties() (names []string) {
 // Repeatable reports whether a stored message always gets the same verdict. It does not if the filter reads the clock,
 // $left, $skipped or $no_time.
 func (q *Filter) Repeatable() bool {
-	text := strings.ToUpper(q.text)
 	changes := func(name string) bool { return name == "$left" || name == "$skipped" || name == "$no_time" }
-	return !strings.Contains(text, "NOW(") && !strings.Contains(text, "UTC(") && !slices.ContainsFunc(q.Properties(), changes)
+	return !q.ReadsClock() && !slices.ContainsFunc(q.Properties(), changes)
+}
+
+// ReadsClock reports whether the filter may select other messages as time passes.
+func (q *Filter) ReadsClock() bool {
+	text := strings.ToUpper(q.text)
+	return strings.Contains(text, "NOW(") || strings.Contains(text, "UTC(")
 }
 
 // MatchQueued is Match for a message that has waited in a queue for an unknown time. Its arrival says nothing

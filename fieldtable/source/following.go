@@ -92,6 +92,9 @@ func (s Status) Rereading() bool {
 	return f != nil && f.Reading && f.InUse == "" && s.Pass.End == PassWhole && !s.Scan.Running
 }
 
+// InFirstRead is Loading without Rereading: it ends once, and a page may wait for that.
+func (s Status) InFirstRead() bool { return s.Loading() && !s.Rereading() }
+
 // The requests to a source that is Following.
 const (
 	ReadBacklog  PeekAction = "read"          // one pass, also of a queue that is in use

@@ -23,6 +23,7 @@ const (
 	PathHelp         = "/help"
 	PathHelpPage     = PathHelp + "/{page}"
 	PathFeed         = "/live"
+	PathPoll         = "/poll"
 	PathHeartbeat    = "/heartbeat"
 	PathSummary      = "/summary"
 	PathExportBodies = "/cut-bodies"

@@ -99,6 +99,5 @@ func (p Frame) leadsBack() bool {
 
 // reloads reports whether the page's counts are about to change, and no live feed updates them.
 func (p Frame) reloads() bool {
-	loading := p.Broker.Loading() && !p.Broker.Rereading()
-	return p.Reload || (p.Section == SectionFailures && p.Links.Open.Seq == 0 || p.Section == SectionBreakdown) && loading
+	return p.Reload || (p.Section == SectionFailures && p.Links.Open.Seq == 0 || p.Section == SectionBreakdown) && p.Broker.InFirstRead()
 }

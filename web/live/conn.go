@@ -22,7 +22,8 @@ import (
 // conn is one browser. Its fields belong to the goroutine of run unless noted.
 type conn struct {
 	feeds  *Feeds
-	ws     *websocket.Conn
+	ws     *websocket.Conn // nil in a poll
+	polled []json.RawMessage
 	stream Stream
 	parts  []part // of the archives, in the order of the stream
 	// begin is the part that the next look begins with: each gets its turn.
@@ -33,6 +34,8 @@ type conn struct {
 	// at all.
 	status [fragments]uint64
 	beat   time.Time // when it was last told
+	// loading is what it was last told of Fragments.Loading.
+	loading bool
 
 	// sent holds what acknowledges the rows messages that are not acknowledged,
 	// oldest first; len(sent) ≤ maxInFlight. batches counts rows messages.
@@ -276,6 +279,9 @@ type missed struct {
 
 // look filters what is new and draws the newest matches.
 func (c *conn) look(ctx context.Context) (l looked, err error) {
+	if c.stream.Rows == nil && c.stream.Filter.MatchesAll() {
+		return c.countAll(), nil
+	}
 	l.to, l.whole = c.cursors(), true
 	snaps := make([]archive.Snapshot, len(c.parts))
 	live := make([]query.LiveSnapshot, len(c.parts))
@@ -293,7 +299,7 @@ func (c *conn) look(ctx context.Context) (l looked, err error) {
 	}
 	c.begin = (c.begin + 1) % len(c.parts)
 	c.html.Reset()
-	if l.matched == 0 {
+	if l.matched == 0 || c.stream.Rows == nil {
 		return l, nil
 	}
 	if len(c.parts) > 1 {
@@ -304,6 +310,19 @@ func (c *conn) look(ctx context.Context) (l looked, err error) {
 	}
 	l.rows = len(rows)
 	return l, c.stream.Rows(ctx, &c.html, snaps, rows)
+}
+
+// countAll is look for a stream that only counts, and has no filter. It reads no message.
+func (c *conn) countAll() looked {
+	l := looked{to: c.cursors(), whole: true}
+	for i, p := range c.parts {
+		snap := p.archive.Snapshot()
+		if last := snap.Last(); last > l.to[i] {
+			l.matched += int(min(last-l.to[i], uint64(snap.Len())))
+			l.to[i] = last
+		}
+	}
+	return l
 }
 
 // part filters what is new in one archive and adds the newest matches to rows, newest first.
@@ -412,7 +431,8 @@ func (c *conn) sendStatus(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	changed := false
+	changed := now.Loading != c.loading
+	c.loading = now.Loading
 	for i, part := range now.parts() {
 		h := maphash.String(c.feeds.seed, *part)
 		if *part == "" || h == c.status[i] {
@@ -435,13 +455,18 @@ func (c *conn) sendStatus(ctx context.Context) error {
 		Facet   string `json:"facet,omitempty"`
 		Total   string `json:"total,omitempty"`
 		Sources string `json:"sources,omitempty"`
-	}{"status", now.HTML, now.Keys, now.Chart, now.Facet, now.Total, now.Sources})
+		Loading bool   `json:"loading,omitempty"`
+	}{"status", now.HTML, now.Keys, now.Chart, now.Facet, now.Total, now.Sources, now.Loading})
 }
 
 func (c *conn) send(v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {
 		return err
+	}
+	if c.ws == nil {
+		c.polled = append(c.polled, b)
+		return nil
 	}
 	if err := c.ws.SetWriteDeadline(time.Now().Add(writeWait)); err != nil {
 		return err

@@ -21,6 +21,7 @@
 // message has parts of the page to put in place of its own; an empty one has
 // not changed. One comes at least every five seconds, also when nothing has
 // changed: a browser that hears nothing for longer knows that its feed is dead.
+// Each has "loading":true while the sources' first read lasts.
 //
 // A reset message comes first when the browser asks for what follows a message
 // that does not exist, or of another run of the explorer: it has been started
@@ -105,8 +106,10 @@ type Config struct {
 
 // Stream says what one connection shows.
 type Stream struct {
-	Filter  *query.Filter
-	Dialect *fieldtable.Dialect
+	Filter *query.Filter
+	// Undecided also takes the messages that are too damaged for Filter to decide.
+	Undecided bool
+	Dialect   *fieldtable.Dialect
 	// Dialects has a dialect for each of Archives, and replaces Dialect. It may be nil.
 	Dialects []*fieldtable.Dialect
 	// Addr is who the feed counts for. "": the remote address of the request.
@@ -125,7 +128,7 @@ type Stream struct {
 	// Interval is the shortest time between two batches. 0: Interval.
 	Interval time.Duration
 	// Rows writes the table rows of ms, which come newest first and are of the snapshots, one of
-	// each archive.
+	// each archive. Nil: the matches are only counted, as skipped.
 	Rows func(ctx context.Context, w io.Writer, snaps []archive.Snapshot, ms []archive.Message) error
 	// Status draws the parts of the page around the rows. Nil: none.
 	Status func(ctx context.Context) (Fragments, error)
@@ -140,6 +143,8 @@ type Fragments struct {
 	Total string // how many messages match
 	// Sources is the overview of several sources.
 	Sources string
+	// Loading says that the sources' first read has not ended.
+	Loading bool
 }
 
 const fragments = 6
@@ -270,20 +275,9 @@ func (fs *Feeds) Serve(w http.ResponseWriter, r *http.Request, s Stream) error {
 	}
 	ctx, cancel := context.WithCancelCause(budget.For(fs.ctx, addr))
 	defer cancel(nil)
-	c := &conn{feeds: fs, stream: s, reset: s.Anew, credit: make(chan struct{}, 1)}
-	for i, a := range s.Archives {
-		f, err := fs.open(r.Context(), s, a, addr, cancel)
-		if err != nil {
-			c.closeFilters()
-			return err
-		}
-		last := a.Snapshot().Last()
-		at := min(s.After[i], last)
-		if s.Anew {
-			at = last
-		}
-		c.parts = append(c.parts, part{archive: a, filter: f, cursor: at, told: at})
-		c.reset = c.reset || s.After[i] > last
+	c, err := fs.newConn(r.Context(), s, addr, cancel)
+	if err != nil {
+		return err
 	}
 	ws, err := fs.upgrader.Upgrade(metered{w}, r, nil)
 	if err != nil {
@@ -293,6 +287,26 @@ func (fs *Feeds) Serve(w http.ResponseWriter, r *http.Request, s Stream) error {
 	c.ws = ws
 	c.run(ctx, func() { cancel(nil) })
 	return nil
+}
+
+// newConn opens the filters of s, which the caller closes. They call end if others need their memory.
+func (fs *Feeds) newConn(ctx context.Context, s Stream, addr string, end context.CancelCauseFunc) (*conn, error) {
+	c := &conn{feeds: fs, stream: s, reset: s.Anew, credit: make(chan struct{}, 1)}
+	for i, a := range s.Archives {
+		f, err := fs.open(ctx, s, a, addr, end)
+		if err != nil {
+			c.closeFilters()
+			return nil, err
+		}
+		last := a.Snapshot().Last()
+		at := min(s.After[i], last)
+		if s.Anew {
+			at = last
+		}
+		c.parts = append(c.parts, part{archive: a, filter: f, cursor: at, told: at})
+		c.reset = c.reset || s.After[i] > last
+	}
+	return c, nil
 }
 
 // turn waits until a feed may filter or draw; the caller gives it back with done. Addresses take

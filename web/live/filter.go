@@ -17,6 +17,8 @@ type filterKey struct {
 	archive *archive.Archive
 	text    string
 	dialect *fieldtable.Dialect
+	// undecided is Stream.Undecided.
+	undecided bool
 }
 
 // shared lets the filters of all feeds of one archive share one pass over each new message.
@@ -57,7 +59,7 @@ func (fs *Feeds) open(
 	if i := slices.Index(s.Archives, a); i >= 0 && i < len(s.Dialects) {
 		s.Dialect = s.Dialects[i]
 	}
-	key := filterKey{a, s.Filter.String(), s.Dialect}
+	key := filterKey{a, s.Filter.String(), s.Dialect, s.Undecided}
 	if one := fs.join(key, nil, end); one != nil {
 		return one, nil
 	}
@@ -145,15 +147,20 @@ func (f *filter) release() {
 // match decides m of the snapshot, unless another feed has done that. The caller has locked f.
 func (f *filter) match(m query.LiveMessage) bool {
 	if f.verdicts == nil {
-		return f.matcher.MatchLive(m) == query.Yes
+		return f.takes(m)
 	}
 	seq := m.Seq()
 	at := &f.verdicts[seq%verdictsKept]
 	if *at>>1 != seq {
 		*at = seq << 1
-		if f.matcher.MatchLive(m) == query.Yes {
+		if f.takes(m) {
 			*at |= 1
 		}
 	}
 	return *at&1 != 0
+}
+
+func (f *filter) takes(m query.LiveMessage) bool {
+	verdict := f.matcher.MatchLive(m)
+	return verdict == query.Yes || f.key.undecided && verdict == query.Damaged
 }

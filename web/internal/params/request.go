@@ -45,6 +45,8 @@ type Error struct {
 	Msg  string // one plain sentence for the reader
 	// WholeDays is set for an empty time range. It is a relative URL that asks for the days of its ends instead.
 	WholeDays string
+	// BesideField is set for an end of a time range. It is Msg for a form, which shows what is meant.
+	BesideField string
 }
 
 func (e *Error) Error() string { return "web: parameter " + e.Name + ": " + e.Msg }
@@ -164,7 +166,7 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 			// Every link of the page would carry it.
 			what = "has more than " + strconv.Itoa(most) + " bytes; the name of one header has at most 255."
 		case slices.Contains([]string{"from", "to", "last", "since"}, bad[0]):
-			what = whyNoTime(value)
+			return address.State{}, noTime(bad[0], value)
 		}
 		return address.State{}, Invalid(bad[0], "The parameter "+bad[0]+" "+what)
 	}
@@ -175,7 +177,7 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 		start, end := spelled.WholeDays(q.To, q.From, q.Location())
 		values.Set("from", start)
 		values.Set("to", end)
-		return address.State{}, &Error{Name: "to", Msg: strings.ToUpper(why[:1]) + why[1:] + ".", WholeDays: "?" + values.Encode()}
+		return address.State{}, &Error{Name: "to", Msg: sentence(why), BesideField: sentence(why), WholeDays: "?" + values.Encode()}
 	}
 	if q.Key != "" && q.Q == "" {
 		var ok bool
@@ -202,13 +204,18 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 	return q.Keyed(), nil
 }
 
-// whyNoTime goes on from the name of a parameter.
-func whyNoTime(value string) string {
+// noTime is the error for a parameter that is no time.
+func noTime(name, value string) error {
+	const needsDate = "A time of day needs its date, as in 2026-03-31 14:30."
+
+	invalid := "The parameter " + name + " is not valid"
 	if why := spelled.Impossible(value); why != "" {
-		return "is not valid: " + why + "."
+		return &Error{Name: name, Msg: invalid + ": " + why + ".", BesideField: sentence(why)}
 	}
-	return "is not valid. A time of day needs its date, as in 2026-03-31 14:30."
+	return &Error{Name: name, Msg: invalid + ". " + needsDate, BesideField: "This is not a valid time. " + needsDate}
 }
+
+func sentence(words string) string { return strings.ToUpper(words[:1]) + words[1:] + "." }
 
 // compile sets Query and FilterErr from State.
 func (r *Request) compile() (err error) {
