@@ -160,7 +160,7 @@ func (s *Server) routes() []route {
 		{path: address.PathFeed, role: viewer, scoped: true,
 			answers: "A websocket that sends new messages as they arrive",
 			on:      address.OnFeed, also: []address.Parameter{feedFormat()}, get: s.serveFeed, feed: true},
-		{path: address.PathPoll, role: viewer, scoped: true, get: s.servePoll, on: address.OnFeed, work: 1 << 20, long: true},
+		{path: address.PathPoll, role: viewer, scoped: true, get: s.servePoll, on: address.OnFeed, work: 1 << 20},
 		{path: address.PathStatic + "*", role: viewer, get: s.serveAsset},
 		{path: "/api/messages", role: viewer, audit: access.EventRead, scoped: true,
 			answers: "A page of matching messages as JSON",

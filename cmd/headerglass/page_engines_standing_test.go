@@ -188,7 +188,7 @@ func (j *standingJourney) giveBadTimes() {
 
 		j.TypeWith(webdriver.Control, "a")
 		j.Type("2020-02-04" + webdriver.Enter)
-		j.Await("the range applies", `location.search.includes("to=2020-02-04") && !$("#bad-time")`, true)
+		j.Await("the range applies", `location.search.includes("to=2020-02-04") && !$("#bad-time") && document.readyState === "complete" && `+hasScripts, true)
 	}
 }
 
