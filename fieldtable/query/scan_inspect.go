@@ -13,7 +13,9 @@ import (
 
 // Inspection is the current message of [Parts.Inspect]. It and its slices are valid during the call.
 type Inspection struct {
-	Seq    uint64
+	Seq uint64
+	// Source is that of the message's archive.
+	Source *archive.Origin
 	Failed bool
 	// Groups has the indexes of the groups that the message is in.
 	Groups []int
@@ -82,6 +84,7 @@ func (w *inspector) inspect(s *Scratch) {
 	}
 	i.scratch = s
 	i.Seq = i.message.Seq()
+	i.Source = i.message.Origin()
 	i.Failed = f != nil
 	i.Groups = i.Groups[:0]
 	i.Queue = nil

@@ -46,6 +46,7 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 	in := explainInput(q, v.withOrigins(found.Groups...), func(visit func(View) error) error { return visit(v) })
 	in.Scanned = slices.ContainsFunc(v.members, (*member).readsBacklog)
 	in.Healthy = v.healthyOutside().baselines(q)
+	in.Places = v.set.placesOfArchives()
 	insights, err := explain.Groups(ctx, in)
 	if err == nil {
 		v.set.insights.Add(v.insightKey(q, found), insights)
@@ -141,6 +142,7 @@ func (v View) eachHealthy(ctx context.Context, q Query, group FailureGroup, visi
 
 	in := explainInput(q, v.withOrigins(group), func(visit func(View) error) error { return visit(v) })
 	in.Healthy = all.baselines(q)
+	in.Places = v.set.placesOfArchives()
 
 	var mu sync.Mutex
 	return explain.EachHealthy(ctx, in, func(source int, i *query.Inspection) {

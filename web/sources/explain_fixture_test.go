@@ -2,6 +2,7 @@ package sources
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
@@ -22,7 +23,10 @@ type letter struct {
 	at                          time.Time
 	queue, publisher, exception string
 	id, contentType, raw        string // raw replaces body
+	exchange                    string // "shop" by default
 	healthy, gzipped            bool
+	sent                        bool // it has its time in a header
+	republished                 bool // as by Spring, which records the route and no queue
 	headers, body               map[string]any
 }
 
@@ -131,15 +135,22 @@ func (l *letter) store(t *testing.T, w *archive.Writer) {
 		_ = z.Close()
 		body = packed.Bytes()
 	}
+	exchange := cmp.Or(l.exchange, "shop")
 	table := encode.Table(func(e *encode.Encoder) {
 		encodeFields(e, l.headers)
+		if l.sent {
+			e.Int64("timestamp_in_ms", l.at.UnixMilli())
+		}
 		if l.exception != "" {
 			e.Str("x-exception-message", l.exception)
 		}
-		if !l.healthy {
+		if l.republished {
+			e.Str("x-original-exchange", exchange)
+			e.Str("x-original-routingKey", l.queue)
+		} else if !l.healthy {
 			e.Array("x-death", func(e *encode.Encoder) {
 				e.Nested("", func(e *encode.Encoder) {
-					encodeFields(e, map[string]any{"reason": "rejected", "queue": l.queue, "exchange": "shop", "count": int64(1)})
+					encodeFields(e, map[string]any{"reason": "rejected", "queue": l.queue, "exchange": exchange, "count": int64(1)})
 					e.Array("routing-keys", func(e *encode.Encoder) { e.Str("", l.queue) })
 					e.Timestamp("time", l.at.Unix())
 				})
@@ -150,7 +161,7 @@ func (l *letter) store(t *testing.T, w *archive.Writer) {
 	payload := wire.AppendContentHeaderPayload(nil, size,
 		wire.Property{Name: "content_type", Raw: []byte(l.contentType)}, wire.Property{Name: "headers", Raw: table},
 		wire.Property{Name: "message_id", Raw: []byte(l.id)}, wire.Property{Name: "app_id", Raw: []byte(l.publisher)})
-	w.Begin(&wire.Delivery{Exchange: []byte("shop"), RoutingKey: []byte(l.queue), Header: payload, BodySize: size}, l.at)
+	w.Begin(&wire.Delivery{Exchange: []byte(exchange), RoutingKey: []byte(l.queue), Header: payload, BodySize: size}, l.at)
 	w.Body(body)
 	w.Commit()
 }

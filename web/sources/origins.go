@@ -1,8 +1,10 @@
 package sources
 
 import (
+	"net/url"
 	"slices"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources/internal/explain"
 )
@@ -53,4 +55,26 @@ func (v View) withOrigins(groups ...FailureGroup) []FailureGroup {
 		groups[i].Origin = v.originOf(&groups[i])
 	}
 	return groups
+}
+
+// placesOfArchives names the broker and the virtual host of the sources that have them, and of their copies of live
+// traffic. Staging and production have the same queues and routes, and neither is a baseline for the other.
+func (s *Set) placesOfArchives() map[*archive.Origin]string {
+	places := map[*archive.Origin]string{}
+	for _, m := range *s.members.Load() {
+		status := m.Status()
+		broker, err := url.Parse(status.URL)
+		if err != nil || broker.Host == "" {
+			continue
+		}
+
+		place := broker.Host + "/" + status.VHost
+		places[m.Archive.Origin()] = place
+		if m.Baselines != nil {
+			for _, b := range m.Baselines.List() {
+				places[b.Archive.Origin()] = place
+			}
+		}
+	}
+	return places
 }

@@ -11,14 +11,14 @@ const FewestBaselineRows = 10
 // compareWithHealthy returns what sets a group's current failures apart from messages that did not fail, or else
 // the findings that the group has already.
 func (s *Study) compareWithHealthy(g *group, healthy, failing, rare []Row) []Finding {
-	others := [][]Row{rare}
+	others := [][]Row{g.ofSameQueue(rare)}
 	for _, other := range s.groups[:min(len(s.groups), maxControls)] {
 		if other != g && other.queue == g.queue {
-			others = append(others, other.rows)
+			others = append(others, g.ofSameQueue(other.rows))
 		}
 	}
 
-	failed := g.current()
+	failed := g.servedBy(healthy)
 	if distinctShare(healthy) >= nearlyAll {
 		failed = withoutRetries(failed)
 	}

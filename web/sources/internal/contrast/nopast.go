@@ -44,6 +44,7 @@ func (s *Study) olderFailures(g *group, rare []Row) (older []Row) {
 			add(other.rows)
 		}
 	}
+	older = g.ofSameQueue(older)
 	slices.SortFunc(older, compareRows)
 	publishers := map[string]bool{}
 	for i := range g.rows {

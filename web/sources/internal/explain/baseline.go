@@ -60,16 +60,22 @@ func (o *originals) has(i *query.Inspection) bool {
 
 // wentTo reports whether a healthy message went to the queue of a group. copies is that of its Baseline.
 func (c *census) wentTo(in *Input, group int, copies string, i *query.Inspection) bool {
-	queue := in.Groups[group].Queue
 	origin := &in.Origins[group]
+	approach := c.approachOf[group]
 
 	switch {
+	case !approach.mayInclude(in.Places[i.Source]):
+		return false
+	case copies == "":
+		return approach.Has(string(i.Exchange), string(i.RoutingKey))
 	case slices.Contains(origin.Compared, copies):
 		return len(origin.Compared) == 1 || c.firstCopyOf(group, copies, i) == copies
 	case slices.Contains(origin.Possible, copies): // the user has chosen another, although the route is the same
 		return false
+	case copies == in.Groups[group].Queue && len(origin.Compared) == 0:
+		return true
 	}
-	return (copies != "" && copies == queue && len(origin.Compared) == 0) || c.routes[queue].has(i)
+	return approach.HasKey(string(i.Exchange), string(i.RoutingKey))
 }
 
 type copiedArrival struct {

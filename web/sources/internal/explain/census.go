@@ -3,6 +3,7 @@ package explain
 import (
 	"context"
 	"math"
+	"slices"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -15,8 +16,11 @@ type census struct {
 	// moments has a sample for each group. first and last are those of all failures.
 	moments     [][]moment
 	first, last moment
-	// routes has, for the queue of each group, how its messages got there.
-	routes                    map[string]*routes
+	// approachOf has that of each group. The groups that name one queue share theirs, which byQueue has too. Those that
+	// name none do not: they may have failed in different queues.
+	approachOf []*approach
+	byQueue    map[string]*approach
+
 	failed, recorded, healthy uint64
 	timed                     uint64 // failures that have a time
 	rare                      uint64 // failures in no group
@@ -50,26 +54,23 @@ func (c *census) at(m moment) int64 {
 	return c.first.second + int64(part*float64(max(min(m.second, c.last.second)-c.first.second, 0)))
 }
 
-// routes is the routing keys and the exchanges of some messages.
-type routes struct{ keys, exchanges map[string]bool }
+// approach is how some failed messages got to their queue.
+type approach struct {
+	contrast.Routes
+	// places has those of Input.Places that they were read from.
+	places []string
+}
 
-const maxRoutes = 64
-
-func (r *routes) add(i *query.Inspection) {
-	if len(r.keys) <= maxRoutes && !r.keys[string(i.RoutingKey)] {
-		r.keys[string(i.RoutingKey)] = true
-	}
-	if len(r.exchanges) <= maxRoutes && !r.exchanges[string(i.Exchange)] {
-		r.exchanges[string(i.Exchange)] = true
+func (a *approach) add(in *Input, i *query.Inspection) {
+	a.Add(string(i.Exchange), string(i.RoutingKey))
+	if place := in.Places[i.Source]; !slices.Contains(a.places, place) {
+		a.places = append(a.places, place)
 	}
 }
 
-// has reports whether a message probably went to the same queue. Keys that are empty or ids leave it to the exchange.
-func (r *routes) has(i *query.Inspection) bool {
-	if len(r.keys) > maxRoutes || len(i.RoutingKey) == 0 {
-		return len(r.exchanges) <= maxRoutes && r.exchanges[string(i.Exchange)]
-	}
-	return r.keys[string(i.RoutingKey)]
+// mayInclude reports whether the failures can have happened at a place.
+func (a *approach) mayInclude(place string) bool {
+	return place == "" || slices.Contains(a.places, "") || slices.Contains(a.places, place)
 }
 
 // queueOf returns the queue that a failure is compared within. Groups by a value have none.
@@ -83,11 +84,14 @@ func (in *Input) queueOf(i *query.Inspection) []byte {
 func takeCensus(ctx context.Context, in *Input) (*census, error) {
 	const allMoments, momentsOfGroup = 200_000, 20_000
 	each := float64(min(allMoments/len(in.Groups), momentsOfGroup))
-	c := &census{moments: make([][]moment, len(in.Groups)), routes: map[string]*routes{}}
+	c := &census{moments: make([][]moment, len(in.Groups)), byQueue: map[string]*approach{}}
 	c.firstCopies = map[copiedArrival]string{}
 	c.values = newValueSample(in)
 	for _, g := range in.Groups {
-		c.routes[g.Queue] = &routes{map[string]bool{}, map[string]bool{}}
+		if c.byQueue[g.Queue] == nil || g.Queue == "" {
+			c.byQueue[g.Queue] = new(approach)
+		}
+		c.approachOf = append(c.approachOf, c.byQueue[g.Queue])
 	}
 	err := in.inspect(ctx, func() func(*query.Inspection) {
 		return func(i *query.Inspection) {
@@ -99,7 +103,8 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 				c.healthy++
 				return
 			}
-			c.add(i, in.queueOf(i))
+			c.add(i)
+			c.addApproach(in, i)
 			for _, g := range i.Groups {
 				if priority(i)*float64(in.Counts[g]) < each {
 					c.moments[g] = append(c.moments[g], momentOf(i))
@@ -112,7 +117,7 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 	return c, err
 }
 
-func (c *census) add(i *query.Inspection, queue []byte) {
+func (c *census) add(i *query.Inspection) {
 	m := momentOf(i)
 	if c.failed == 0 {
 		c.first.position, c.last.position = m.position, m.position
@@ -135,8 +140,16 @@ func (c *census) add(i *query.Inspection, queue []byte) {
 	if len(i.Groups) == 0 {
 		c.rare++
 	}
-	if r := c.routes[string(queue)]; r != nil {
-		r.add(i)
+}
+
+func (c *census) addApproach(in *Input, i *query.Inspection) {
+	queue := in.queueOf(i)
+	if len(queue) == 0 {
+		for _, g := range i.Groups {
+			c.approachOf[g].add(in, i)
+		}
+	} else if shared := c.byQueue[string(queue)]; shared != nil {
+		shared.add(in, i)
 	}
 }
 

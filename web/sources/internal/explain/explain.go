@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources/internal/contrast"
 )
@@ -33,6 +34,8 @@ type Input struct {
 	Scanned bool
 	// Origins has that of each group.
 	Origins []Origin
+	// Places names the broker and the virtual host of each source that has them.
+	Places map[*archive.Origin]string
 }
 
 // Insight is what is known about one group beyond its count.

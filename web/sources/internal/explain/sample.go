@@ -219,7 +219,7 @@ func (w *sampleWorker) strataOf(i *query.Inspection, at int64) []*stratum {
 			w.strata = append(w.strata, g.outside)
 		}
 	}
-	if i.Failed && len(i.Groups) == 0 && w.routes[string(w.input.queueOf(i))] != nil {
+	if i.Failed && len(i.Groups) == 0 && w.byQueue[string(w.input.queueOf(i))] != nil {
 		w.strata = append(w.strata, w.rare)
 	}
 
