@@ -16,6 +16,9 @@ func Draft(names query.Names, d *fieldtable.Dialect) ([]byte, error) {
 	properties := map[string]any{}
 	required := []string{}
 	for _, k := range names.Keys {
+		if addedInTransit(k.Key) { // no publisher sends it
+			continue
+		}
 		property := map[string]any{}
 		if types := typesOf(k.Tags, d); len(types) > 0 {
 			property["type"] = types
