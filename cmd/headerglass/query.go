@@ -280,6 +280,10 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 	if a.Unrecorded > 0 {
 		_, _ = fmt.Fprintf(stderr, "headerglass: %s without a recorded failure\n", plural.Of(a.Unrecorded, "message"))
 	}
+	if a.Ungrouped > 0 {
+		_, _ = fmt.Fprintf(stderr, "headerglass: %s in none of these groups: the value is a table or an object, too long, redacted or unreadable\n",
+			plural.Of(a.Ungrouped, "message"))
+	}
 	if a.Unexplained != nil {
 		_, _ = fmt.Fprintf(stderr, "headerglass: the groups have no start times and no explanations: %v\n", a.Unexplained)
 	}

@@ -112,6 +112,8 @@ type Causes struct {
 	// of them that are in no group because there were too many causes. Frequent causes always have a
 	// group, and the count of every group is exact.
 	Matched, Failed, Other uint64
+	// Ungrouped counts those of Other whose value forms no group.
+	Ungrouped uint64
 	// Truncated counts the matches that are in no group because too little of the body is stored to tell the cause, or
 	// whether they have failed. Unrecorded counts those that record no failure.
 	Truncated, Unrecorded uint64
@@ -145,6 +147,7 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 		done: func(c *causeCounter) {
 			all.Matched += c.matched
 			all.Failed += c.failed
+			all.Ungrouped += c.ungrouped
 			causeless += c.causeless
 			undecided += c.undecided
 		},
@@ -157,7 +160,7 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 		}
 		all.Groups[cause] = &e.Payload
 	}
-	all.Other = unlisted(all.Failed-causeless, found.entries)
+	all.Other = all.Ungrouped + unlisted(all.Failed-causeless-all.Ungrouped, found.entries)
 	all.Truncated = causeless + undecided
 	all.Unrecorded = all.Matched - all.Failed - undecided
 	all.Explain = found.explain
@@ -174,6 +177,7 @@ type causeCounter struct {
 	index           indexReader
 	grouper         *grouper
 	matched, failed uint64
+	ungrouped       uint64
 	// Of the messages with a truncated record, the causeless have failed, and the undecided may have.
 	causeless, undecided uint64
 }
@@ -193,7 +197,12 @@ func (c *causeCounter) note(s *Scratch) {
 	if byCause && s.failed.reader.Truncated() {
 		c.causeless++
 	}
-	for _, key := range c.grouper.keys(s) {
+
+	keys := c.grouper.keys(s)
+	if !byCause && len(keys) == 0 {
+		c.ungrouped++
+	}
+	for _, key := range keys {
 		if e := c.table.Add(key, 1); e != nil {
 			e.Payload.Part = c.part
 			e.Payload.note(s, c.request.timeOf(s), c.axis)

@@ -18,8 +18,8 @@ type Failures struct {
 	// Matched counts the messages that match, Failed those that record a failure, and Other those that
 	// are in no group because there were too many causes, or a filter cannot name their value.
 	Matched, Failed, Other uint64
-	// Truncated and Unrecorded are those of [query.Causes].
-	Truncated, Unrecorded uint64
+	// Truncated, Unrecorded and Ungrouped are those of [query.Causes].
+	Truncated, Unrecorded, Ungrouped uint64
 	// Undecided counts the messages that may match too.
 	Undecided uint64
 	// Axis is the time that each group's bars cover.
@@ -110,7 +110,7 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 		return Failures{}, err
 	}
 	found := Failures{
-		Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other,
+		Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other, Ungrouped: causes.Ungrouped,
 		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Undecided: causes.Damaged, Axis: axis,
 	}
 	for cause, g := range causes.Groups {

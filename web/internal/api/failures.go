@@ -11,7 +11,8 @@ type failureGroups struct {
 	Groups     []failureGroup `json:"groups" doc:"the most frequent cause first"`
 	Matched    uint64         `json:"matched"`
 	Failed     uint64         `json:"failed" doc:"matching messages that record a failure"`
-	Other      uint64         `json:"other" doc:"failed messages in no group, because there are too many causes"`
+	Other      uint64         `json:"other" doc:"failed messages in no group, because there are too many causes, or they are ungrouped"`
+	Ungrouped  uint64         `json:"ungrouped" doc:"those of other whose value of the parameter by forms no group"`
 	Truncated  uint64         `json:"truncated" doc:"matching messages in no group, because too little of the body is stored to tell the cause"`
 	Unrecorded uint64         `json:"unrecorded" doc:"matching messages that record no failure"`
 	Coverage   coverage       `json:"coverage"`
@@ -62,7 +63,7 @@ func newGroupExplanation(e sources.Explanation) groupExplanation {
 
 type commonValue struct {
 	groupExplanation
-	Field      *octets `json:"field" doc:"null unless this is the most frequent value of a header or property"`
+	Field      *octets `json:"field" doc:"null unless this is the most frequent value of a header, a property or a field of the body"`
 	Value      *octets `json:"value" doc:"as displayed"`
 	ValueType  *string `json:"value_type" doc:"set if the field has several types"`
 	OtherCount *uint64 `json:"other_count" doc:"how many of other_failures the filter selects"`
@@ -126,7 +127,7 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return Write(w, &failureGroups{
-		groups, found.Matched, found.Failed, found.Other, found.Truncated, found.Unrecorded,
+		groups, found.Matched, found.Failed, found.Other, found.Ungrouped, found.Truncated, found.Unrecorded,
 		newCoverage(found.Coverage), found.Explained, hintFor(r, &req, found.Matched, found.Undecided),
 	})
 }

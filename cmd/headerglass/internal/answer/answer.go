@@ -48,6 +48,8 @@ type Answer struct {
 	Unreadable uint64
 	// Truncated and Unrecorded are those of [sources.Failures]. Truncated also has [sources.View.CountLimited].
 	Truncated, Unrecorded uint64
+	// Ungrouped counts the failures whose value of By forms no group.
+	Ungrouped uint64
 	// Bounded says that rare values or causes are not listed, because there were too many.
 	Bounded bool
 	// Unexplained says why the groups have no explanations, if they have none for lack of means.

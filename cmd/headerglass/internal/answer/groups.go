@@ -23,7 +23,8 @@ func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
 	q := a.Query
 	q.Limit = maxCauses
 	found, err := v.Failures(ctx, q, unlimited)
-	a.Bounded = a.Bounded || found.Other > 0
+	a.Bounded = a.Bounded || found.Other > found.Ungrouped
+	a.Ungrouped += found.Ungrouped
 	a.Truncated += found.Truncated
 	a.Unrecorded += found.Unrecorded
 	if err != nil || found.Failed == 0 {

@@ -72,6 +72,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		Matched, Unreadable     uint64
 		Hint                    string
 		Truncated, Unrecorded   uint64
+		Ungrouped               uint64
 		Bounded, Explained      bool
 		Values                  []remoteValue
 		Groups                  []remoteGroup
@@ -98,7 +99,8 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	a.Unreadable = got.Unreadable
 	a.Truncated = got.Truncated
 	a.Unrecorded = got.Unrecorded
-	a.Bounded = got.Bounded || (got.Other > 0 && (a.Failures || a.Rows == 0 || a.Rows > len(got.Values)))
+	a.Ungrouped = got.Ungrouped
+	a.Bounded = got.Bounded || (got.Other > got.Ungrouped && (a.Failures || a.Rows == 0 || a.Rows > len(got.Values)))
 	for _, v := range got.Values {
 		err = cmp.Or(err, a.addValue(string(v.Text), v.Type, v.Cut, v.Count))
 	}
