@@ -21,6 +21,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/web/contract"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -161,10 +162,9 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err != nil {
 		return err
 	}
-	if c.Server == "" {
-		if err := c.useContract(std, question.Filter); err != nil {
-			return err
-		}
+	violations, err := c.violations(std, &question)
+	if err != nil {
+		return err
 	}
 	if c.Follow {
 		printHints(std.err, sources.Hints(question.Filter.LiveNotes()).Lines(), false)
@@ -189,6 +189,7 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	}
 	a, p := &answer.Answer{Question: question}, c.printer(std, out)
 	defer a.Close()
+	p.Violations = violations
 	p.Attach(a)
 	flush := func() error {
 		if !c.Follow {
@@ -213,6 +214,24 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 		return nil
 	}
 	return c.report(ctx, std.err, a, covered)
+}
+
+// violations loads the contract if the filter needs one, and returns what names its broken rules, or nil. An explorer
+// selects by a contract of its own, and does not send the rules.
+func (c *queryCmd) violations(std stdio, q *answer.Question) (*answer.Violations, error) {
+	if c.Server == "" || len(c.Contract) > 0 {
+		if err := c.useContract(std, q.Filter); err != nil {
+			return nil, err
+		}
+	} else if q.Lists() && q.Filter.NeedsContract() {
+		_, _ = fmt.Fprintln(std.err, "headerglass: to see which rule each message breaks, give the explorer's contract in --contract")
+	}
+
+	var violations *answer.Violations
+	if agreed, ok := c.contract.(*contract.Contract); ok {
+		violations = &answer.Violations{Contract: agreed, Notes: std.err}
+	}
+	return violations, nil
 }
 
 // ask reads the source into a.

@@ -21,6 +21,8 @@ const (
 	// fixedWidth is what seq and time take, and columnWidth what another column needs to be readable.
 	fixedWidth  = 28
 	columnWidth = 17
+	// violationWidth is kept free for the rules that a message breaks.
+	violationWidth = 50
 )
 
 // messageTable turns messages into the rows of a table.
@@ -59,6 +61,9 @@ func (t *messageTable) flush() error {
 		names = append(names, "source")
 	}
 	names = append(names, "seq", "time")
+	if t.printer.Violations != nil {
+		names = append(names, "violation")
+	}
 	t.printer.table = t.printer.newTable(append(names, t.chooseColumns()...))
 
 	held := t.held
@@ -79,7 +84,11 @@ func (t *messageTable) chooseColumns() (names []string) {
 
 	limit := math.MaxInt
 	if t.printer.Width > 0 {
-		limit = max((t.printer.Width-fixedWidth)/columnWidth, 1)
+		width := t.printer.Width - fixedWidth
+		if t.printer.Violations != nil {
+			width -= violationWidth
+		}
+		limit = max(width/columnWidth, 1)
 	}
 
 	names, t.cells = export.Preview(t.held, t.answer.Filter, t.answer.DialectOf, limit)
@@ -122,6 +131,9 @@ func (t *messageTable) row(m archive.Message) (row []cell) {
 		row = append(row, cell{text: printable(sources.Label(m.Origin().Source, m.Origin().Queue))})
 	}
 	row = append(row, number(m.Seq()), moment(t.scratch.EventTime(m, t.answer.DialectOf(m))))
+	if t.printer.Violations != nil {
+		row = append(row, cell{text: t.printer.Violations.text(m, t.answer.DialectOf(m))})
+	}
 
 	for _, c := range t.cells(m) {
 		switch {

@@ -35,6 +35,8 @@ type Printer struct {
 	WithBody bool
 	// Cut counts the bodies that were written in part. A table has only previews, and counts none.
 	Cut CutBodies
+	// Violations is nil unless the filter asks about a contract.
+	Violations *Violations
 
 	messages   *messageTable
 	table      *table
@@ -48,7 +50,11 @@ func (p *Printer) Attach(a *Answer) {
 	case Flat:
 		flat, line := export.Flat{Columns: a.Columns, Paths: a.Paths}, []byte(nil)
 		a.Write = func(m archive.Message) error {
-			line = append(flat.Append(line[:0], m, a.DialectOf(m)), '\n')
+			line = flat.Append(line[:0], m, a.DialectOf(m))
+			if p.Violations != nil {
+				line = p.Violations.addTo(line, m, a.DialectOf(m))
+			}
+			line = append(line, '\n')
 			p.Cut.addFlat(line, m)
 			_, err := p.W.Write(line)
 			return err
@@ -60,6 +66,9 @@ func (p *Printer) Attach(a *Answer) {
 		a.Write = func(m archive.Message) error {
 			if err := p.beginFile(a); err != nil {
 				return err
+			}
+			if p.Violations != nil {
+				p.Violations.note(m, a.DialectOf(m))
 			}
 			p.Cut.Add(p.fileFormat, m)
 			return p.file.Write(m)
