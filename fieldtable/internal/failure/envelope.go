@@ -70,6 +70,8 @@ func (c *record) resemblesEnvelope() bool {
 // envelopeMargin is how many bytes at each end of a body are searched. An envelope's own members surround the original.
 const envelopeMargin = 384
 
+type margin [envelopeMargin]byte
+
 // mayBeEnvelope spares healthy bodies a parse: it only searches for words.
 func (r *Reader) mayBeEnvelope() bool {
 	body := bytes.TrimLeft(r.body(), " \t\r\n")
@@ -86,7 +88,7 @@ func (r *Reader) mayBeEnvelope() bool {
 		return s.find(body)&s.ofFailure != 0
 	}
 
-	found := s.find(body[:envelopeMargin]) | s.find(body[len(body)-envelopeMargin:])
+	found := s.findInBoth((*margin)(body), (*margin)(body[len(body)-envelopeMargin:]))
 	// A long payload and then a long stack leave the error's name in the middle.
 	return found&s.ofFailure != 0 || (found&s.ofHolder != 0 && containsAny(body, "rror", "xception"))
 }
@@ -118,6 +120,18 @@ func (s *wordSearch) find(text []byte) (found uint64) {
 	for _, c := range text {
 		state = (state<<1 | s.starts) & s.positions[c%32]
 		found |= state
+	}
+	return found
+}
+
+// findInBoth is find for two texts. Each step of a search waits for the one before, so two take hardly longer than one.
+func (s *wordSearch) findInBoth(head, tail *margin) (found uint64) {
+	var inHead, inTail uint64
+	starts := s.starts
+	for i := range head {
+		inHead = (inHead<<1 | starts) & s.positions[head[i]%32]
+		inTail = (inTail<<1 | starts) & s.positions[tail[i]%32]
+		found |= inHead | inTail
 	}
 	return found
 }
