@@ -15,7 +15,7 @@ func TestACauseListsWhatItsMessagesShare(t *testing.T) {
 	sent := []wire.Property{{Name: "timestamp", Raw: binary.BigEndian.AppendUint64(nil, 1_700_000_000)}}
 	for i := range 300 {
 		exception := "refused"
-		tenant := "acme"
+		tenant := []string{"acme", "initech"}[i%2]
 		region := "us"
 		if i < 250 {
 			exception, tenant = "timeout", "hooli"
@@ -31,7 +31,7 @@ func TestACauseListsWhatItsMessagesShare(t *testing.T) {
 		`"count":250,"same_messages":false,"field":"tenant","value":"hooli","value_type":null,"other_count":0}`)
 	cause := api.json()["groups"].([]any)[0].(map[string]any)["cause"].(string)
 
-	page := f.get("/?cause="+cause).want(http.StatusOK).wantText("These were sent at", "All 250 have", "Same as the other failures: locale",
+	page := f.get("/?cause="+cause).want(http.StatusOK).wantText("These were sent at", "All 250 have", "As frequent in the other failures: locale",
 		"q=tenant+%3D+%27hooli%27")
 	if head := text(find(page.html(), "id", "list")); !strings.Contains(head, "tenant") || !strings.Contains(head, "region") {
 		t.Errorf("the list lacks the columns tenant and region: %.200s", head)

@@ -1,8 +1,11 @@
 package web
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
 )
 
 func TestTheSummaryOfACauseIsOfTheWholeCause(t *testing.T) {
@@ -22,5 +25,46 @@ func TestTheSummaryOfACauseIsOfTheWholeCause(t *testing.T) {
 	}
 	if got, _ := attr(button, "data-link"); got != link {
 		t.Errorf("the link is %s, want %s", got, link)
+	}
+}
+
+func TestALeadHasWhatStandsOutInItsOwnCause(t *testing.T) {
+	f := newFixture(t)
+	for range 50 {
+		f.add(message{body: []byte(`{"vat":null,"note":""}`), headers: encode.Table(func(e *encode.Encoder) {
+			e.Str("x-exception-message", "no vat")
+			e.Int32("retries", 0)
+		})})
+		f.add(message{body: []byte(`{"vat":19,"note":"x"}`), headers: table("x-exception-message", "String cannot be cast to Integer", "retries", "0")})
+	}
+
+	want := map[string][]string{
+		"no vat":                           {"In all 50 messages, $body.vat is null.", "In common: $body.note is empty (100%)"},
+		"String cannot be cast to Integer": {"All 50 have retries = 0 as longstr."},
+	}
+	for _, g := range f.get("/api/failures").json()["groups"].([]any) {
+		group := g.(map[string]any)
+		page := f.get("/?cause=" + group["cause"].(string)).html()
+		summary, _ := attr(find(page, "id", "copy-summary"), "data-text")
+
+		for _, part := range want[group["message"].(string)] {
+			if !strings.Contains(summary, part) {
+				t.Errorf("got\n%s\nwant %q", summary, part)
+			}
+		}
+		if all := summary + fmt.Sprint(group["in_common"]); strings.Contains(all, "int32") || strings.Contains(summary, "have $body.vat") {
+			t.Errorf("lacking the other defect is named:\n%s", all)
+		}
+		if strings.Count(summary, "retries") > 1 || strings.Count(summary, "$body.vat") > 1 {
+			t.Errorf("a field is named twice:\n%s", summary)
+		}
+	}
+}
+
+func TestTheOnlyExplanationHasNoTable(t *testing.T) {
+	f := newCause(t)
+	page := f.get(f.get("/failures").link("cause"))
+	if n := strings.Count(text(find(page.html(), "id", "cause")), "is a string, was int32"); n != 1 || find(page.html(), "id", "explanations") != nil {
+		t.Errorf("the explanation is there %d times, want once, and no table", n)
 	}
 }

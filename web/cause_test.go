@@ -57,7 +57,7 @@ func TestFailuresLeadWithWhatIsNew(t *testing.T) {
 	f := newCause(t)
 	want := []string{
 		"ClassCastException no int new 30 where retries is a string, was int32 Orders.place new since 11:00 today (sent) 30",
-		"SocketTimeoutException timed out All 60 have retries = 2 as int32. Of the 30 other failures, none does. Rates.fetch steady 60",
+		"SocketTimeoutException timed out Rates.fetch steady 60",
 	}
 	page := f.get("/failures").want(http.StatusOK).wantText("2 causes", "90 failed messages, today.")
 	if got := page.causes(); !slices.EqualFunc(got, want, sameWords) {

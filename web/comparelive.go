@@ -88,7 +88,9 @@ func (s *Server) serveSimilar(w http.ResponseWriter, r *http.Request) error {
 	page := s.frame(&req)
 	page.Title = "Compare"
 	pair := compare.Build([]facts.Message{s.factsOf(req.View, failed), s.factsOf(req.View, healthy)}, req.DialectOf(failed), page.Links)
-	return s.render(w, r, http.StatusOK, compare.BesideHealthy(page, pair, fieldsOf(&cause), wayBack(r.Context(), &req, &page)))
+	fields := fieldsOf(&cause)
+	fields.IncidentalWidths = query.WidthsOf(failed, req.DialectOf(failed)).Incidental()
+	return s.render(w, r, http.StatusOK, compare.BesideHealthy(page, pair, fields, wayBack(r.Context(), &req, &page)))
 }
 
 func fieldsOf(cause *failures.CausePage) (fields compare.CauseFields) {

@@ -91,7 +91,9 @@ func groupOf(c *sources.CauseOverview) failures.Group {
 		g.Queues = append(g.Queues, failures.QueueCount{Name: q.Queue, Filter: sources.FailedIn(q.Queue), Count: q.Count})
 	}
 	for _, e := range slices.Concat(c.Explanations, c.Oddities) {
-		shown := failures.Explanation{Filter: query.Conjoin(c.Explained.Filter, e.Filter), Count: e.Count, During: e.During, Repeats: e.Repeats}
+		shown := failures.Explanation{
+			Filter: query.Conjoin(c.Explained.Filter, e.Filter), Count: e.Count, During: e.During, Repeats: e.Repeats, Blank: e.Blank,
+		}
 		for _, clause := range e.Clauses {
 			shown.Clauses = append(shown.Clauses, failures.Clause(clause))
 		}

@@ -75,7 +75,7 @@ func TestNodeCompatCompareWithLiveTraffic(t *testing.T) {
 	user.pointAt(2, 2)
 	user.reads("#live-comparison", "healthy messages of")
 	stop()
-	user.reads("#explanations", "currency")
+	user.reads("#cause .lead", "currency")
 	user.audit("compared")
 
 	user.click("Beside a healthy message")
@@ -255,5 +255,5 @@ func TestNodeCompareLiveAfterSpringsPublisherRestarted(t *testing.T) {
 	user.hit("Compare with live traffic")
 	user.pointAt(2, 2)
 	user.reads("#live-comparison", healthy)
-	user.reads("#explanations", "currency")
+	user.reads("#cause .lead", "currency")
 }

@@ -155,7 +155,7 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 	user.reachesByKeyboard("a.cause", 3)
 
 	user.hitAmong("#cause-list tbody tr:nth-child(3) a", "orders")
-	user.reads("#explanations", "retries")
+	user.reads("#cause .lead", "retries")
 	user.audit("cause")
 	user.click("Redrive them as int32…")
 	user.reads("#plan", "retries")

@@ -294,7 +294,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 		user.click("orders.dlq")
 		user.reads("#cause-list", "was int32")
 		user.click("ClassCastException")
-		user.reads("#explanations", "retries")
+		user.reads("#cause .lead", "retries")
 	case "redrive":
 		t.Run("result", takeResultPicture)
 		user.reads("#cause-list", "was int32")

@@ -150,7 +150,7 @@ func (j *incidentJourney) seeWhatTimeoutsShare() {
 	j.reads("#cause .page-head", fmt.Sprint(timeouts, " messages"))
 	j.reads("#cause .lead", "sent")
 	j.Await("the counts of the first two values", `$$("#shared tbody tr").slice(0, 2).map((row) => [...row.cells].map((c) => c.title || c.innerText).join(" "))`,
-		fmt.Sprintf("app-version 2.3.1 %[1]d of %[1]d 0 of %[2]d,tenant hooli %[1]d of %[1]d %[3]d of %[2]d", timeouts, rejections, j.failedBefore(orderRejected, ofHooli)))
+		fmt.Sprintf("tenant hooli %[1]d of %[1]d %[3]d of %[2]d,app-version 2.3.1 %[1]d of %[1]d 0 of %[2]d", timeouts, rejections, j.failedBefore(orderRejected, ofHooli)))
 	j.Await("five messages are in sight", `$$("#rows tr[data-seq]")[4].getBoundingClientRect().bottom <= innerHeight`, true)
 	j.picture("cause")
 

@@ -27,11 +27,12 @@ type Inspection struct {
 	// NoTime is set if the request omits the message from counts over time. Time then says nothing about it.
 	NoTime bool
 
-	scratch *Scratch
-	message archive.Message // as it is stored
-	matcher Scratch
-	fields  fieldWalker
-	values  valueWalker
+	scratch    *Scratch
+	message    archive.Message // as it is stored
+	matcher    Scratch
+	fields     fieldWalker
+	values     valueWalker
+	bodyValues bodyWalker
 }
 
 // Inspect shows every match to a function, on all cores: newVisitor is called for each worker, one after the other.

@@ -8,7 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
 )
 
-// InspectedValue is a value of a header or a property. It is valid during the call.
+// InspectedValue is a value of a header, a property or a field of a body. It is valid during the call.
 type InspectedValue struct {
 	Path string
 	// Key is equal for equal values of one type. [NewSharedValue] decodes it.

@@ -117,6 +117,7 @@ type Cell struct {
 	Class   string // of a header: its colour
 	Parts   []kit.Part
 	Same    bool // as in the first message that has it
+	Number  bool // a header of a numeric type
 }
 
 // datum is a value as it is compared: by every byte, and by its type.
@@ -397,7 +398,7 @@ func (c *diffCollector) value(v fieldtable.Value, path, key string, nth, level i
 	if nth > 1 {
 		name = append(name, kit.Part{Text: " (field " + strconv.Itoa(nth) + " of this name)"})
 	}
-	d := datum{cell: Cell{Tag: v.Tag(), Class: kit.ValueClass(v.Kind())}, raw: v.Raw()}
+	d := datum{cell: Cell{Tag: v.Tag(), Class: kit.ValueClass(v.Kind()), Number: query.IsNumberKind(v.Kind())}, raw: v.Raw()}
 	inner, isContainer := facts.ContainerOf(v)
 	switch {
 	case facts.Without(c.removed, v):

@@ -14,6 +14,8 @@ type CauseFields struct {
 	Explained []string
 	// Incidental are its headers and properties that are ids or times, or record the failure.
 	Incidental []string
+	// IncidentalWidths is set if a worker may have changed the widths of the failed message's numbers.
+	IncidentalWidths bool
 }
 
 // healthyParts is one comparison in the three tables of its page.
@@ -30,6 +32,8 @@ func besideHealthy(d Comparison, cause CauseFields) healthyParts {
 
 	parts := healthyParts{d, d, d}
 	explained := Group{label: "What the explanations name"}
+	absent := Group{Verdict: Missing, label: "Not in the failed message"}
+	retyped := Group{label: "Of another type"}
 	bodyHasRows := slices.ContainsFunc(groups, func(g Group) bool {
 		return slices.ContainsFunc(g.Rows, func(r Row) bool { return r.Kind == inBody })
 	})
@@ -44,17 +48,54 @@ func besideHealthy(d Comparison, cause CauseFields) healthyParts {
 				explained.Rows = append(explained.Rows, r)
 			case r.isIncidental(cause), r.Kind == "body" && bodyHasRows:
 				parts.incidental.add(g.Verdict, r)
+			case !r.Cells[0].Set:
+				absent.Rows = append(absent.Rows, r)
+			case r.hasAnotherType(cause):
+				retyped.Rows = append(retyped.Rows, r)
 			default:
 				parts.differences.add(g.Verdict, r)
 			}
 		}
 	}
 
-	if len(explained.Rows) > 0 {
-		slices.SortStableFunc(explained.Rows, func(a, b Row) int { return a.indexIn(cause.Explained) - b.indexIn(cause.Explained) })
-		parts.differences.Groups = slices.Insert(parts.differences.Groups, 0, explained)
+	slices.SortStableFunc(explained.Rows, func(a, b Row) int { return a.indexIn(cause.Explained) - b.indexIn(cause.Explained) })
+	rest := parts.differences.Groups
+	if at := slices.IndexFunc(rest, func(g Group) bool { return g.Verdict == Missing }); at >= 0 {
+		rest[at].label = "Only in the failed message"
+		rest = slices.Concat(rest[at:at+1], rest[:at], rest[at+1:])
 	}
+
+	// Any two messages differ in some values, so those come last.
+	parts.differences.Groups = slices.DeleteFunc(append([]Group{explained, absent, retyped}, rest...), func(g Group) bool { return len(g.Rows) == 0 })
 	return parts
+}
+
+// hasAnotherType reports whether both messages have a field, in types that a consumer may tell apart.
+func (r *Row) hasAnotherType(cause CauseFields) bool {
+	switch {
+	case !r.Cells[0].Set || !r.Cells[1].Set:
+		return false
+	case r.Kind == inBody:
+		return jsonTypeOf(&r.Cells[0]) != jsonTypeOf(&r.Cells[1])
+	}
+	return r.Types && !r.hasIncidentalWidth(cause)
+}
+
+func (r *Row) hasIncidentalWidth(cause CauseFields) bool {
+	return cause.IncidentalWidths && r.Types && r.Cells[0].Number && r.Cells[1].Number
+}
+
+// jsonTypeOf returns a character for the type of a value in a body, which its cell has as JSON.
+func jsonTypeOf(c *Cell) byte {
+	switch first := c.Parts[0].Text; {
+	case strings.HasPrefix(first, `"`):
+		return '"'
+	case first == "null":
+		return 'n'
+	case first == "true", first == "false":
+		return 't'
+	}
+	return '0'
 }
 
 // add takes rows in the order of their verdicts.
@@ -112,11 +153,11 @@ func (r *Row) indexIn(paths []string) int {
 
 // isIncidental is false for an id that one message lacks or has in another type, since a consumer can die of that.
 func (r *Row) isIncidental(cause CauseFields) bool {
-	alike := r.Cells[0].Set && r.Cells[1].Set && !r.Types
+	alike := r.Cells[0].Set && r.Cells[1].Set && !r.hasAnotherType(cause)
 	if r.Kind == inBody {
 		return alike && idOrTimeName.MatchString(r.path())
 	}
-	if query.EchoesFailure(r.path()) {
+	if query.EchoesFailure(r.path()) || (r.hasIncidentalWidth(cause) && slices.Equal(r.Cells[0].Parts, r.Cells[1].Parts)) {
 		return true
 	}
 	return !r.Types && r.Cells[0].Set && r.indexIn(cause.Incidental) >= 0

@@ -57,3 +57,31 @@ func TestBesideHealthyStartsWithWhatIsExplained(t *testing.T) {
 func sameSet(a, b []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
+
+func TestBesideHealthyHasAbsentFieldsAndTypesBeforeValues(t *testing.T) {
+	message := func(body, varying string, write func(*encode.Encoder)) facts.Message {
+		headers := encode.Table(func(e *encode.Encoder) {
+			e.Str("city", varying)
+			write(e)
+		})
+		return facts.Message{HasHeaders: true, Headers: headers, Body: []byte(body), BodySize: uint64(len(body))}
+	}
+	failed := message(`{"amount":1,"orderId":"7","zip":null}`, "Oslo", func(e *encode.Encoder) {
+		e.Str("coupon", "x")
+		e.Int32("retries", 0)
+	})
+	healthy := message(`{"amount":2,"orderId":8,"zip":"0150"}`, "Rome", func(e *encode.Encoder) {
+		e.Int8("retries", 0)
+		e.Str("user-id", "u1")
+	})
+	pair := Build([]facts.Message{failed, healthy}, nil, address.Links{})
+
+	for incidental, want := range map[bool][]string{
+		false: {"user-id", "retries", "$body.zip", "$body.orderId", "coupon", "city", "$body.amount"},
+		true:  {"user-id", "$body.zip", "$body.orderId", "coupon", "city", "$body.amount"},
+	} {
+		if got := rowPaths(besideHealthy(pair, CauseFields{IncidentalWidths: incidental}).differences); !slices.Equal(got, want) {
+			t.Errorf("with incidental widths %t: got %q, want %q", incidental, got, want)
+		}
+	}
+}

@@ -25,11 +25,7 @@ func (p *CausePage) handover(f *shell.Frame) []string {
 		lines = append(lines, "Not every message was read, so there may be more.")
 	}
 
-	var shared []string
-	for _, v := range p.Shared.Leading() {
-		shared = append(shared, p.sharedPhrase(&v))
-	}
-	if len(shared) > 0 {
+	if shared := p.commonPhrases(); len(shared) > 0 {
 		lines = append(lines, "In common: "+strings.Join(shared, "; "))
 	}
 	return append(lines, "Filter: "+query.KindValue{Text: p.ID, Set: true}.Filter("$failure.cause"))
@@ -46,6 +42,28 @@ func (p *CausePage) sourceLabels(links address.Links) string {
 		labels = append(labels, "and "+kit.Num(more)+" more")
 	}
 	return strings.Join(labels, ", ")
+}
+
+// commonPhrases returns the oddities and the first shared values, but for what the lead says.
+func (p *CausePage) commonPhrases() (phrases []string) {
+	var said []string
+	for i := range p.Explanations {
+		e := &p.Explanations[i]
+		if p.Common && i >= p.firstListed() {
+			phrases = append(phrases, clauses(e).String()+" ("+percent(e.Count, p.Count)+")")
+		}
+		if p.Common || i == 0 {
+			said = append(said, e.Filter)
+		}
+	}
+	if v, ok := p.leadingValue(); ok {
+		said = append(said, v.Filter)
+	}
+
+	for _, v := range p.Shared.Leading(said...) {
+		phrases = append(phrases, p.sharedPhrase(&v))
+	}
+	return phrases
 }
 
 func (p *CausePage) sharedPhrase(v *query.SharedValue) string {

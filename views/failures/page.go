@@ -56,7 +56,7 @@ type Group struct {
 	Common       bool
 	// Baseline is how many messages that had not failed they were compared with.
 	Baseline int
-	// Shared is the most frequent value of each header and property.
+	// Shared is the most frequent value of each header, property and field of the body.
 	Shared  query.Shared
 	TimesOf query.TimesOf
 }
@@ -89,6 +89,8 @@ type Explanation struct {
 	Count, During uint64
 	// Repeats is set if it selects about the same messages as the one before it.
 	Repeats bool
+	// Blank is set for an oddity that is a null, an empty text or an empty array.
+	Blank bool
 }
 
 // Clause is one condition of an explanation in words. Restore is a type to convert the header to, or "".

@@ -55,10 +55,6 @@ func clauses(e *Explanation) (s sentence) {
 // brief is the explanations of a cause in one line.
 func brief(g *Group) (s sentence) {
 	const most = 3
-	if v, ok := g.Telling(); ok && (len(g.Explanations) == 0 || g.Common) {
-		s.sayShared(g, &v)
-		s.say(" ")
-	}
 	for i := range min(len(g.Explanations), most) {
 		switch e := &g.Explanations[i]; {
 		case i == 0 && g.Common:
@@ -71,6 +67,13 @@ func brief(g *Group) (s sentence) {
 			s.say("; ", kit.Num(e.Count), " where ")
 		}
 		s.explain(&g.Explanations[i])
+	}
+
+	if v, ok := g.telling(); ok {
+		if len(s) > 0 {
+			s.say(".")
+		}
+		s.sayShared(g, &v)
 	}
 	return s
 }
@@ -123,11 +126,13 @@ func lead(p *CausePage, c clock) (s sentence) {
 	}
 	s.sayRetried(&p.Group)
 
-	switch v, telling := p.Telling(); {
-	case len(p.Explanations) > 0 && !p.Common:
+	if p.leadsWithExplanation() {
 		s.sayShare(p)
-	case telling && p.Baseline == 0:
+	}
+	switch v, telling := p.leadingValue(); {
+	case telling:
 		s.sayShared(&p.Group, &v)
+	case p.leadsWithExplanation():
 	case p.Baseline > 0:
 		s.say(" No field was found that sets them apart from ", kit.Plural(p.Baseline, "other message"), " to the same queue.")
 	case !p.Since.IsZero():
@@ -148,20 +153,52 @@ func (s *sentence) sayRetried(g *Group) {
 	s.say(" ", who, " failed again (", g.Retried.Attempts(), "), and RabbitMQ does not record when.")
 }
 
+// leadsWithExplanation reports whether the lead has the first explanation, or the first oddity. Healthy messages
+// overrule an oddity: it has not set the failures apart from them.
+func (p *CausePage) leadsWithExplanation() bool {
+	return len(p.Explanations) > 0 && (!p.Common || (p.Explanations[0].Blank && p.Baseline == 0))
+}
+
+// leadingValue returns the shared value that the lead has.
+func (p *CausePage) leadingValue() (_ query.SharedValue, ok bool) {
+	v, telling := p.telling()
+	return v, telling && p.Baseline == 0
+}
+
+// firstListed is the index of the first explanation that the lead leaves to the table.
+func (p *CausePage) firstListed() int {
+	if p.leadsWithExplanation() {
+		return 1
+	}
+	return 0
+}
+
 func (s *sentence) sayShare(p *CausePage) {
 	e := &p.Explanations[0]
-	if during, _ := p.shares(e); during[0] == during[1] {
+	during, before := p.shares(e)
+	ofRise := !p.Since.IsZero() && !p.Common
+	if !ofRise {
+		during = [2]uint64{e.Count, p.Explained.Count}
+	}
+
+	switch {
+	case during == [2]uint64{1, 1}:
+		s.say(" In the only message")
+	case during[0] == during[1]:
 		s.say(" In all ", kit.Plural(during[1], "message"))
-	} else {
+	default:
 		s.say(" In ", kit.Num(during[0]), " of the ", kit.Plural(during[1], "message"))
 	}
 	if len(p.Explained.Queues) > 0 {
 		s.say(" of ", strings.Join(p.Explained.Queues, ", "))
 	}
-	if !p.Since.IsZero() {
+	if ofRise {
 		s.say(" of that time")
 	}
 	s.say(", ")
 	s.explain(e)
 	s.say(".")
+	if ofRise && before[1] > 0 {
+		s.say(" At other times, that holds for ", kit.Num(before[0]), " of ", kit.Num(before[1]), ".")
+	}
 }

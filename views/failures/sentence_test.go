@@ -47,3 +47,26 @@ func TestATimeOfSendingIsNoTimeOfFailure(t *testing.T) {
 		}
 	}
 }
+
+func TestALeadHasTheCountsOfItsExplanation(t *testing.T) {
+	now := time.Date(2027, 1, 4, 4, 6, 0, 0, time.UTC)
+	isNull := []Clause{{Path: "vat", Says: "is null"}}
+
+	for want, g := range map[string]Group{
+		"In 60 of the 70 messages of that time, vat is null. At other times, that holds for 2 of 30.": {
+			Trend: Trend{Since: now}, Explained: Part{Count: 100, During: 70}, Explanations: []Explanation{{Clauses: isNull, Count: 62, During: 60}},
+		},
+		"In all 100 messages, vat is null.": {
+			Trend: Trend{Since: now}, Explained: Part{Count: 100, During: 70}, Common: true,
+			Explanations: []Explanation{{Clauses: isNull, Count: 100, During: 70, Blank: true}},
+		},
+		"In the only message, vat is null.": {
+			Explained: Part{Count: 1}, Common: true, Explanations: []Explanation{{Clauses: isNull, Count: 1, Blank: true}},
+		},
+	} {
+		g.Timeline = query.Timeline{Count: g.Explained.Count, First: now, Last: now}
+		if got := lead(&CausePage{Group: g}, clock{now, time.UTC}).String(); !strings.HasSuffix(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

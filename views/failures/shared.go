@@ -19,13 +19,22 @@ type sharedFold struct {
 	values      []query.SharedValue
 }
 
+// sharedRows leaves the rows that repeat an explanation to the first fold, where they still have their counts.
 func (p *CausePage) sharedRows() (shown []query.SharedValue, folds []sharedFold) {
-	unfolded := p.Shared.With(query.NotFolded)
-	shown = unfolded[:min(len(unfolded), mostSharedRows)]
+	explained := p.explainedFilters()
+
+	var more []query.SharedValue
+	for _, v := range p.Shared.With(query.NotFolded) {
+		if len(shown) < mostSharedRows && !slices.Contains(explained, v.Filter) {
+			shown = append(shown, v)
+		} else {
+			more = append(more, v)
+		}
+	}
 
 	folds = []sharedFold{
-		{"shared-more", "More fields", unfolded[len(shown):]},
-		{"shared-same", "Same as the other failures", p.Shared.With(query.FoldedSame)},
+		{"shared-more", "More fields", append(more, p.Shared.With(query.FoldedOthersDefect)...)},
+		{"shared-same", "As frequent in the other failures", p.Shared.With(query.FoldedSame)},
 		{"shared-incidental", "Ids, times and the failure’s headers", p.Shared.With(query.FoldedIncidental)},
 	}
 	for i := range folds {
@@ -43,10 +52,10 @@ func (p *CausePage) only(f *shell.Frame, filter string) string {
 	return f.Links.Anytime().WithLeft(p.Gone || f.Links.State.Left).Filter(filter) + "#list"
 }
 
-// FieldName names a header by its path, and a property in words.
+// FieldName names a header or a field of the body by its path, and a property in words.
 func FieldName(path string) string {
 	name, isProperty := strings.CutPrefix(path, "$")
-	if !isProperty {
+	if !isProperty || query.IsBodyField(path) {
 		return path
 	}
 
@@ -74,15 +83,21 @@ func percent(part, whole uint64) string {
 	return kit.Itoa(rounded) + "%"
 }
 
-// Telling returns the first value that the messages share, if most of them have it and the other failures mostly do not.
-func (g *Group) Telling() (_ query.SharedValue, ok bool) {
-	leading := g.Shared.Leading()
-	if len(leading) == 0 || g.Count < 2 || g.Shared.Others == 0 {
+func (g *Group) explainedFilters() (filters []string) {
+	for i := range g.Explanations {
+		filters = append(filters, g.Explanations[i].Filter)
+	}
+	return filters
+}
+
+// telling returns the first value that the messages share, if it sets them apart from the other failures, and nothing
+// explains them.
+func (g *Group) telling() (_ query.SharedValue, ok bool) {
+	leading := g.Shared.Leading(g.explainedFilters()...)
+	if len(leading) == 0 || (len(g.Explanations) > 0 && !g.Common) {
 		return query.SharedValue{}, false
 	}
-
-	v := leading[0]
-	return v, 2*v.Count > g.Count && 2*v.OtherCount < g.Shared.Others
+	return leading[0], leading[0].SetsApart
 }
 
 // sayShared says, for example: All 29 have tenant = hooli. Of the 123 other failures, 4 do.
@@ -101,9 +116,5 @@ func (s *sentence) sayShared(g *Group, v *query.SharedValue) {
 	case 1:
 		others = "1 does"
 	}
-	if g.Shared.Others == 1 {
-		s.say(". The other failure does not.")
-	} else {
-		s.say(". Of the ", kit.Plural(g.Shared.Others, "other failure"), ", ", others, ".")
-	}
+	s.say(". Of the ", kit.Plural(g.Shared.Others, "other failure"), ", ", others, ".")
 }

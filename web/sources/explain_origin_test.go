@@ -122,3 +122,13 @@ func TestExplain_AnotherVirtualHostIsNoBaseline(t *testing.T) {
 		expectFindings(t, explainedAmong(t, dead, sourceAt(t, "live", "staging", copies, live))["orders"], 0)
 	}
 }
+
+// Spring's causes may be of one queue although their keys differ.
+func TestExplain_WhatEveryRouteHasStandsOutInNone(t *testing.T) {
+	t.Parallel()
+	dead := sourceAt(t, "dead", "shop", "",
+		route{key: "created"}.letters(30, noon, springFailure("timeout", `{"note":null}`)),
+		route{key: "cancelled"}.letters(30, noon, springFailure("refused", `{"note":null}`)))
+
+	expectFindings(t, explainedAmong(t, dead)["timeout"], 0)
+}

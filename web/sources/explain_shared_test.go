@@ -93,9 +93,9 @@ func TestShared_TheLargestDifferenceIsFirst(t *testing.T) {
 	t.Parallel()
 	got := sharedBy(t, incident(true).sourcesOf(t, nil), "timeout")
 
-	expectShared(t, got.With(query.NotFolded), "tenant = hooli 29/41, region = eu 20/123")
+	expectShared(t, got.With(query.NotFolded), "tenant = hooli 29/41")
 	for fold, want := range map[query.Fold]string{
-		query.FoldedSame:       "$content_type $failure.exchange $failure.routing_key $publisher locale",
+		query.FoldedSame:       "$content_type $failure.exchange $failure.routing_key $publisher locale region",
 		query.FoldedIncidental: "$message_id sent trace x-exception-message",
 	} {
 		if paths := pathsOf(got.With(fold)); paths != want {
@@ -108,7 +108,7 @@ func TestShared_OneCauseFoldsNothingForBeingShared(t *testing.T) {
 	t.Parallel()
 	got := sharedBy(t, incident(false).sourcesOf(t, nil), "timeout")
 
-	expectShared(t, got.Leading(), "locale = en 29/0, tenant = hooli 29/0, $failure.routing_key = q 29/0")
+	expectShared(t, got.Leading(), "locale = en 29/0, tenant = hooli 29/0, region = eu 20/0")
 	expectShared(t, got.With(query.FoldedSame), "")
 }
 
@@ -160,7 +160,7 @@ func TestShared_EachCountIsWhatItsFilterSelects(t *testing.T) {
 			return headers
 		})
 	}
-	if got := sharedBy(t, e.sourcesOf(t, nil), "timeout"); len(got.With(query.NotFolded)) < len(values) {
+	if got := sharedBy(t, e.sourcesOf(t, nil), "timeout"); len(got.With(query.FoldedSame)) < len(values) {
 		t.Errorf("got %s, want each header", pathsOf(got.Values))
 	}
 }

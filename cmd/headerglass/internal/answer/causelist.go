@@ -66,7 +66,7 @@ func causeLines(g *sources.FailureGroup, width int) []string {
 	if second != "" {
 		lines = append(lines, truncate(second, width))
 	}
-	for _, v := range g.Shared.Leading() {
+	for _, v := range g.FurtherValues() {
 		lines = append(lines, sharedLine(g, &v, width))
 	}
 	return append(lines, detailLine(g, shown.Place(), width))

@@ -146,7 +146,8 @@ func (p *proposer) proposeStructure() {
 	p.tests += len(p.proposed)
 
 	for _, code := range slices.Sorted(maps.Keys(p.in.types)) {
-		if was := p.out.usualType(code); p.in.types[code] >= p.support && code != 0 && was != 0 {
+		was := p.out.usualType(code)
+		if p.in.types[code] >= p.support && code != 0 && was != 0 && !p.isRewrittenWidth(p.col, code, was) {
 			p.add(Condition{Test: HasType, Type: code, Was: was}, 1)
 			p.tests++
 		}

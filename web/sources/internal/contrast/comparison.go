@@ -14,6 +14,8 @@ type Finding struct {
 	Repeats bool
 	// Share is the part of the group's sampled failures that it selects.
 	Share float64
+	// Blank is set on what rows have in common if it is a null, an empty text or an empty array.
+	Blank bool
 
 	// onlyRelease is set on the first finding if nothing but a past release sets the failures apart.
 	onlyRelease bool

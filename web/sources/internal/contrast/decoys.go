@@ -179,20 +179,27 @@ func (c *comparison) tellsTime(cells []cell) bool {
 
 // IsNear reports whether a value is a date or an epoch time within some weeks of at, in seconds since 1970.
 func IsNear(value string, at int64) bool {
-	const (
-		reach    = 40 * day
-		earliest = 10 * reach // a smaller time is a position
-	)
+	const earliest = 10 * nearTime // a smaller time is a position
 
-	for _, layout := range []string{time.DateOnly, "20060102", "2006/01/02", "02.01.2006", "01/02/2006", "02/01/2006", "2006-01"} {
-		if t, err := time.Parse(layout, value[:min(len(value), len(layout))]); err == nil && max(t.Unix()-at, at-t.Unix()) < reach {
-			return true
-		}
+	if IsNearDate(value, at) {
+		return true
 	}
 	n, err := strconv.ParseFloat(value, 64)
 	return err == nil && at > earliest && slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool {
-		return math.Abs(n/unit-float64(at)) < reach
+		return math.Abs(n/unit-float64(at)) < nearTime
 	})
+}
+
+const nearTime = 40 * day
+
+// IsNearDate is IsNear for a value that begins with a date.
+func IsNearDate(value string, at int64) bool {
+	for _, layout := range []string{time.DateOnly, "20060102", "2006/01/02", "02.01.2006", "01/02/2006", "02/01/2006", "2006-01"} {
+		if t, err := time.Parse(layout, value[:min(len(value), len(layout))]); err == nil && max(t.Unix()-at, at-t.Unix()) < nearTime {
+			return true
+		}
+	}
+	return false
 }
 
 // trends reports whether numbers grow or shrink with time, by their rank correlation. Two or three values in a row are

@@ -11,10 +11,10 @@ const FewestBaselineRows = 10
 // compareWithHealthy returns what sets a group's current failures apart from messages that did not fail, or else
 // the findings that the group has already.
 func (s *Study) compareWithHealthy(g *group, healthy, failing, rare []Row) []Finding {
-	others := [][]Row{g.ofSameQueue(rare)}
+	others := [][]Row{rare}
 	for _, other := range s.groups[:min(len(s.groups), maxControls)] {
 		if other != g && other.queue == g.queue {
-			others = append(others, g.ofSameQueue(other.rows))
+			others = append(others, other.rows)
 		}
 	}
 

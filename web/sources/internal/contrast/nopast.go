@@ -7,12 +7,16 @@ const mostOlderRows = 600
 // compareWithOlder compares a group with the older failures of its queue. Those failed for other reasons, so their
 // values are no baseline. Their types and names are.
 func (s *Study) compareWithOlder(g *group, older, healthy []Row) []Finding {
+	if len(older) < FewestBaselineRows {
+		return nil
+	}
+
 	c := newComparison(g.rows, older)
 	c.allows = func(k *candidate) bool {
 		if !k.Test.isStructural() || k.Section == Property || k.shares.outside() > 1-nearlyAll || c.isAnotherSchema(k) {
 			return false
 		}
-		if k.Test != HasType && k.isUsualIn(healthy) {
+		if c.isDefectOfBaseline(k) || (k.Test != HasType && k.isUsualIn(healthy)) {
 			return false
 		}
 
@@ -23,7 +27,7 @@ func (s *Study) compareWithOlder(g *group, older, healthy []Row) []Finding {
 }
 
 // olderFailures returns other failures of the group's queue from before it began, or of any time if it has always been
-// there. It prefers those of the group's publishers, since every publisher has headers of its own.
+// there.
 func (s *Study) olderFailures(g *group, rare []Row) (older []Row) {
 	began := g.span.To
 	if g.Rise != nil {
@@ -44,8 +48,13 @@ func (s *Study) olderFailures(g *group, rare []Row) (older []Row) {
 			add(other.rows)
 		}
 	}
-	older = g.ofSameQueue(older)
 	slices.SortFunc(older, compareRows)
+	return older
+}
+
+// latestAlike returns the last of some failures. It prefers those of the group's publishers, since every publisher has
+// headers of its own.
+func (g *group) latestAlike(older []Row) []Row {
 	publishers := map[string]bool{}
 	for i := range g.rows {
 		publishers[publisherOf(&g.rows[i])] = true

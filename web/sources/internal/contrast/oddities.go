@@ -53,6 +53,7 @@ func (c *comparison) inCommon(withValues bool) []Finding {
 	found := findingsOf(append(odd, shared...))
 	for i := range found {
 		found[i].Repeats = false
+		found[i].Blank = slices.ContainsFunc(odd, func(k *candidate) bool { return k.Path == found[i].Conditions[0].Path })
 	}
 	return found
 }

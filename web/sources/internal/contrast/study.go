@@ -215,8 +215,8 @@ func (s *Study) explain(g *group, healthy, failing, rare []Row) {
 	}
 
 	older := s.olderFailures(g, rare)
-	if g.Findings == nil && g.hasNoPast() && len(older) >= FewestBaselineRows {
-		g.Findings = s.compareWithOlder(g, older, healthy)
+	if g.Findings == nil && g.hasNoPast() {
+		g.Findings = s.compareWithOlder(g, g.latestAlike(g.ofSameQueue(older)), healthy)
 	}
 
 	if healthy != nil && !namesWireType(g.Findings) {
@@ -230,7 +230,7 @@ func (s *Study) explain(g *group, healthy, failing, rare []Row) {
 	case healthy != nil:
 		g.adoptCommon(newLiveComparison(g.rows, healthy, failing).inCommon(withValues))
 	default:
-		g.Common = newComparison(g.rows, older).inCommon(withValues)
+		g.Common = newComparison(g.rows, g.latestAlike(older)).inCommon(withValues)
 	}
 }
 

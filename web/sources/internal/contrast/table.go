@@ -76,6 +76,9 @@ type Row struct {
 	Partial [Body + 1]bool
 	// Wrapped marks a report of a failure, which differs from healthy messages in everything.
 	Wrapped bool
+	// Republished marks a failure whose headers a worker has written anew, and NamesNumber one whose error names a
+	// numeric type.
+	Republished, NamesNumber bool
 }
 
 func (r *Row) fields() iter.Seq[Field] {

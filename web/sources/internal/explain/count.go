@@ -90,6 +90,7 @@ func confirmed(tallies []tally, messages uint64) (list []Explanation) {
 		if kept {
 			e := Explanation{Filter: filterOf(t.Conditions), Count: t.count.Load(), During: t.during.Load(), Repeats: t.Repeats && leadKept}
 			e.Clauses, e.Text = wordsOf(t.Conditions)
+			e.Blank = t.Blank
 			list = append(list, e)
 		}
 		leadKept = kept || (t.Repeats && leadKept)

@@ -48,7 +48,7 @@ type Insight struct {
 	// New is set if it has no past although older failures are known. Ended is set if it has stopped.
 	New, Ended bool
 	// Explanations has at most five, the best first. Oddities is for a group without explanations, and has what
-	// Shared cannot say, such as a field of the body that is null in all messages.
+	// stands out in its messages, such as a field of the body that is null in all messages.
 	Explanations, Oddities []Explanation
 	// Shared is about this group. SharedByCause is set in the first of several groups of a cause, and is about all of
 	// them that were explained.
@@ -59,10 +59,31 @@ type Insight struct {
 	Baseline int
 }
 
-// InCommon returns the oddities, and then the first values that the messages share.
+// dropSharedOddities leaves a plain value to Shared, which also says whether it is only the lack of another cause's
+// defect. Beside healthy messages it is more than that.
+func (in *Insight) dropSharedOddities() {
+	in.Oddities = slices.DeleteFunc(in.Oddities, func(e Explanation) bool {
+		listed := slices.ContainsFunc(in.Shared.Values, func(v query.SharedValue) bool { return v.Path == e.Clauses[0].Path })
+		return listed && !e.Blank && in.Baseline == 0
+	})
+}
+
+func filtersOf(list []Explanation) (filters []string) {
+	for i := range list {
+		filters = append(filters, list[i].Filter)
+	}
+	return filters
+}
+
+// FurtherValues returns the first values that the messages share, but for those that an explanation or an oddity says.
+func (in Insight) FurtherValues() []query.SharedValue {
+	return in.Shared.Leading(filtersOf(slices.Concat(in.Explanations, in.Oddities))...)
+}
+
+// InCommon returns the oddities, and then the first other values that the messages share.
 func (in Insight) InCommon() []Explanation {
 	list := slices.Clone(in.Oddities)
-	for _, v := range in.Shared.Leading() {
+	for _, v := range in.Shared.Leading(filtersOf(list)...) {
 		list = append(list, Explanation{
 			Filter: v.Filter, Text: v.Path + " " + v.Says(), Clauses: []Clause{{Path: v.Path, Says: v.Says()}}, Count: v.Count, Shared: &v,
 		})
@@ -80,6 +101,8 @@ type Explanation struct {
 	Count, During uint64
 	// Repeats is set if it selects about the same messages as the explanation before it.
 	Repeats bool
+	// Blank is set for an oddity that is a null, an empty text or an empty array.
+	Blank bool
 	// Shared is set if it is the most frequent value of a field.
 	Shared *query.SharedValue
 }
@@ -112,10 +135,12 @@ func Groups(ctx context.Context, in Input) ([]Insight, error) {
 		return nil, err
 	}
 
+	values.noteFindings(results)
 	insights, err := countExactly(ctx, &in, results)
 	for g := range insights {
 		insights[g].TimesOf = values.total.timesOf[g]
 		insights[g].Shared = values.shared(g)
+		insights[g].dropSharedOddities()
 		if cause := values.causeOf[g]; cause != g && slices.Index(values.causeOf, cause) == g {
 			insights[g].SharedByCause = new(values.shared(cause))
 		}

@@ -189,6 +189,10 @@ func (w *sampleWorker) visit(i *query.Inspection) {
 				return
 			}
 			w.reader.read(i, &row.Row)
+
+			widths := i.Widths()
+			row.Republished = widths.Republished
+			row.NamesNumber = widths.Named
 		}
 		if s == w.rare {
 			row.queue = string(w.input.queueOf(i))

@@ -33,39 +33,111 @@ func SharedByCause(ctx context.Context, in Input) (query.Shared, query.TimesOf, 
 	return counts.shared(cause), counts.total.timesOf[cause], err
 }
 
+// rankedValue is a value with what decides its place.
+type rankedValue struct {
+	query.SharedValue
+	// weight is by how much its share is above that among the other failures, less if that says little.
+	weight float64
+	// last is set if it only says how all of the messages were sent.
+	last bool
+	// depth and position are those of a field of a body.
+	depth, position int
+}
+
+// discount is the part of its weight that a value keeps if it says little.
+const discount = 0.5
+
 // shared returns the most frequent value of each field in a subject.
 func (c *valueCounts) shared(subject int) query.Shared {
+	result := query.Shared{Others: c.total.failed - c.total.counts[c.causeOf[subject]], Partial: c.partial[subject]}
+
+	var ranked []rankedValue
+	for _, field := range c.fields {
+		if key, count := c.mostFrequent(field, subject); count > 0 {
+			ranked = append(ranked, c.rank(subject, field, key, result.Others))
+		}
+	}
+	slices.SortFunc(ranked, compareRanked)
+
+	// A body has many constants, which must not push aside a header that most of the messages share.
+	inBody := 0
+	for i := range ranked {
+		if query.IsBodyField(ranked[i].Path) {
+			inBody++
+			if inBody > 1 {
+				ranked[i].weight *= discount
+			}
+		}
+	}
+	slices.SortFunc(ranked, compareRanked)
+
+	for i := range ranked {
+		result.Values = append(result.Values, ranked[i].SharedValue)
+	}
+	return within(result, sharedBytes/len(c.causeOf))
+}
+
+// rank describes the most frequent value of a field in a subject. others counts the failures of other causes.
+func (c *valueCounts) rank(subject int, field *countedField, key string, others uint64) rankedValue {
 	cause := c.causeOf[subject]
 	messages := c.total.counts[subject]
-	result := query.Shared{Others: c.total.failed - c.total.counts[cause], Partial: c.partial[subject]}
+	value := field.values[key]
 
-	for path, field := range c.fields {
-		key, count := c.mostFrequent(field, subject)
-		if count == 0 {
-			continue
-		}
-
-		value := field.values[key]
-		v := query.NewSharedValue(path, key, bits.OnesCount32(c.total.kinds[field.index]) > 1)
-		v.Count = count
-		v.OtherCount = c.total.counts[value.inAll] - c.total.counts[value.counterIn(cause)]
-
-		switch {
-		case value.recordsFailure, isBookkeeping(path), value.isTime(&v), field.isID(&v, messages):
-			v.Fold = query.FoldedIncidental
-		case result.Others > 0 && v.Count == messages && v.OtherCount == result.Others:
-			v.Fold = query.FoldedSame
-		}
-		result.Values = append(result.Values, v)
+	v := rankedValue{SharedValue: query.NewSharedValue(field.path, key, bits.OnesCount32(c.total.kinds[field.index]) > 1)}
+	v.Count = c.countIn(value, subject)
+	v.OtherCount = c.total.counts[value.inAll] - c.countIn(value, cause)
+	if query.IsBodyField(v.Path) {
+		v.depth = strings.Count(v.Path, ".")
+		v.position = value.position
 	}
 
-	lead := func(v query.SharedValue) float64 {
-		return float64(v.Count)/float64(messages) - float64(v.OtherCount)/float64(max(result.Others, 1))
+	share := float64(v.Count) / float64(messages)
+	otherShare := float64(v.OtherCount+c.inOtherWidths(cause, field, key)) / float64(max(others, 1))
+	against := c.sideOf(cause, field, key, others)
+	v.weight = share - otherShare
+	if against == eitherSide {
+		v.weight *= discount
 	}
-	slices.SortFunc(result.Values, func(a, b query.SharedValue) int {
-		return cmp.Or(cmp.Compare(a.Fold, b.Fold), cmp.Compare(lead(b), lead(a)), cmp.Compare(b.Count, a.Count), compareFields(a.Path, b.Path))
-	})
-	return within(result, sharedBytes/len(c.causeOf))
+	v.last = isTransport(v.Path) && share >= nearlyAll && (others == 0 || against == eitherSide)
+
+	switch {
+	case value.recordsFailure, isBookkeeping(v.Path), value.isTime(&v.SharedValue, share), field.isID(&v.SharedValue, messages):
+		v.Fold = query.FoldedIncidental
+	case share <= otherShare:
+		v.Fold = query.FoldedSame
+	case against == rivalSide:
+		v.Fold = query.FoldedOthersDefect
+	default:
+		v.SetsApart = against == ownSide && others > 1 && v.Count >= fewestToTell(v.Path) && share > 0.5 && otherShare < 0.5
+	}
+	return v
+}
+
+// fewestToTell returns how many messages must share a value. Among the many fields of a body, a few do so by chance.
+func fewestToTell(path string) uint64 {
+	const inHeader, inBody = 2, 5
+
+	if query.IsBodyField(path) {
+		return inBody
+	}
+	return inHeader
+}
+
+func compareRanked(a, b rankedValue) int {
+	if a.Fold == b.Fold && a.last != b.last {
+		if a.last {
+			return 1
+		}
+		return -1
+	}
+
+	return cmp.Or(cmp.Compare(a.Fold, b.Fold), cmp.Compare(b.weight, a.weight), cmp.Compare(b.Count, a.Count),
+		cmp.Compare(a.depth, b.depth), cmp.Compare(a.position, b.position), compareFields(a.Path, b.Path))
+}
+
+// isTransport reports whether a field says how a message was sent, and not what it is.
+func isTransport(path string) bool {
+	return strings.HasPrefix(path, "$") && path != "$type" && !query.IsBodyField(path)
 }
 
 // sharedBytes limits the values of all subjects together, since several results are cached.
@@ -85,7 +157,7 @@ func within(s query.Shared, bytes int) query.Shared {
 
 func (c *valueCounts) mostFrequent(field *countedField, subject int) (key string, count uint64) {
 	for _, candidate := range field.keysOf[subject] {
-		n := c.total.counts[field.values[candidate].counterIn(subject)]
+		n := c.countIn(field.values[candidate], subject)
 		if n > count || (n == count && candidate < key) {
 			key, count = candidate, n
 		}
@@ -112,7 +184,12 @@ func isBookkeeping(path string) bool {
 		stamps.Named(path) || query.EchoesFailure(path)
 }
 
-func (s *sampledValue) isTime(v *query.SharedValue) bool {
+// isTime is false for a day that all messages share, since releases are named so.
+func (s *sampledValue) isTime(v *query.SharedValue, share float64) bool {
+	isDay := contrast.IsNearDate(v.Value, s.second) && !strings.Contains(v.Value, ":")
+	if isDay && v.Count > 1 && share >= nearlyAll {
+		return s.timestamp
+	}
 	return s.timestamp || contrast.IsNear(v.Value, s.second)
 }
 

@@ -7,12 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
 // These limit the counters, of which each worker has a copy.
 const (
-	mostSharedFields     = 100 // of a group
+	mostSharedFields     = 100 // of a group, and as many in its bodies
 	mostCandidateValues  = 256 // of a field in a group
 	mostUnrepeatedValues = 8   // those that the sample has once, as it has every id
 )
@@ -24,15 +25,25 @@ type valueCounts struct {
 	causeOf []int
 	// partial is about each subject.
 	partial []bool
-	fields  map[string]*countedField
+	// largest has those of largestCauses. widths and explainedBy are about each subject that is a cause.
+	largest     []int
+	widths      []query.Widths
+	explainedBy map[int][]string
+
+	fields map[string]*countedField
+	// bodyPaths has those of the fields that are in bodies, sorted.
+	bodyPaths []string
 	// counters is how many there are. The first ones count the messages of each subject.
 	counters int
 	total    valueCounter
 }
 
 type countedField struct {
-	index  int
-	values map[string]*countedValue
+	index int
+	path  string
+	// inLargest has, for the type of each candidate, the first of the counters of that type in the largest causes.
+	inLargest [fieldtable.KindArray + 1]int
+	values    map[string]*countedValue
 	// keysOf has the candidates of each subject.
 	keysOf map[int][]string
 	// distinct counts the values in the sample, and occurrences how often those occur there.
@@ -55,21 +66,36 @@ func (v *countedValue) counterIn(subject int) int {
 	return -1
 }
 
+// countIn returns 0 if the value is no candidate of the subject.
+func (c *valueCounts) countIn(v *countedValue, subject int) uint64 {
+	if counter := v.counterIn(subject); counter >= 0 {
+		return c.total.counts[counter]
+	}
+	return 0
+}
+
 // candidates prepares the second pass, and frees the sample.
 func (s *valueSample) candidates() *valueCounts {
 	c := &valueCounts{causeOf: causesOf(s.input.Groups), fields: map[string]*countedField{}}
 	c.counters = len(c.causeOf)
 	c.partial = make([]bool, len(c.causeOf))
+	c.largest = largestCauses(c.causeOf, s.input.Counts[:len(s.groups)])
+	c.widths = make([]query.Widths, len(c.causeOf))
+	c.explainedBy = map[int][]string{}
 
 	for g := range s.groups {
-		for _, field := range s.groups[g].frequentFields() {
+		s.bodies[g].keepFrequent()
+		for _, field := range slices.Concat(s.groups[g].frequentFields(), s.bodies[g].frequentFields()) {
 			c.addField(g, field)
 		}
+		c.widths[c.causeOf[g]] = eitherOf(c.widths[c.causeOf[g]], s.widths[g])
 		if s.groups[g].partial {
 			c.partial[g], c.partial[c.causeOf[g]] = true, true
 		}
 	}
 	s.groups = nil
+	s.bodies = nil
+	slices.Sort(c.bodyPaths)
 
 	c.total = *c.newCounter()
 	return c
@@ -129,8 +155,11 @@ func (g *groupValues) frequentFields() []sampledField {
 func (c *valueCounts) addField(group int, sampled sampledField) {
 	field := c.fields[sampled.path]
 	if field == nil {
-		field = &countedField{index: len(c.fields), values: map[string]*countedValue{}, keysOf: map[int][]string{}}
+		field = &countedField{index: len(c.fields), path: sampled.path, values: map[string]*countedValue{}, keysOf: map[int][]string{}}
 		c.fields[sampled.path] = field
+		if query.IsBodyField(field.path) {
+			c.bodyPaths = append(c.bodyPaths, field.path)
+		}
 	}
 
 	for rank, v := range sampled.values {
@@ -144,6 +173,10 @@ func (c *valueCounts) addField(group int, sampled sampledField) {
 		if value == nil {
 			value = &countedValue{sampledValue: *v.sampledValue, inAll: c.nextCounter()}
 			field.values[v.key] = value
+		}
+		if first := &field.inLargest[query.KindOfKey(v.key)]; *first == 0 {
+			*first = c.counters
+			c.counters += len(c.largest)
 		}
 		for _, subject := range []int{group, c.causeOf[group]} {
 			if at, found := slices.BinarySearch(value.subjects, subject); !found {
@@ -171,8 +204,10 @@ type valueCounter struct {
 	timesOf []query.TimesOf
 	// subjects are those of the current message.
 	subjects []int
+	// rank is the index of its cause in the largest ones, or -1.
+	rank int
 	// recent has the fields of the previous message by position, since most messages have the same.
-	recent [64]struct {
+	recent [128]struct {
 		path  string
 		field *countedField
 	}
@@ -227,8 +262,13 @@ func (w *valueCounter) beside(other func(*query.Inspection)) func(*query.Inspect
 			w.counts[subject]++
 			w.timesOf[subject] |= i.TimeOf()
 		}
+		w.rank = slices.IndexFunc(w.of.largest, func(cause int) bool { return slices.Contains(w.subjects, cause) })
+
 		w.position = 0
 		i.Values(count)
+		if len(w.of.bodyPaths) > 0 {
+			i.BodyValues(w.of.bodyPaths, count)
+		}
 	}
 }
 
@@ -244,6 +284,9 @@ func (w *valueCounter) countValue(v *query.InspectedValue) {
 		return
 	}
 	w.kinds[field.index] |= 1 << v.Kind
+	if first := field.inLargest[v.Kind]; first > 0 && w.rank >= 0 {
+		w.counts[first+w.rank]++
+	}
 
 	value := field.values[string(v.Key)]
 	if value == nil {

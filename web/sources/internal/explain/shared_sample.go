@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"maps"
 	"slices"
 	"sync"
 
@@ -15,6 +16,9 @@ const (
 	sampledValueBytes      = 8 << 20
 	// sampledValueOverhead is what a value takes in a map, beside its text.
 	sampledValueOverhead = 128
+	// Only the frequent values of bodies are listed, which fewer messages show.
+	sampledBodiesOfGroup = 200
+	sampledBodyBytes     = 4 << 20
 )
 
 // valueSample is the first pass for what groups share.
@@ -23,8 +27,11 @@ type valueSample struct {
 	// rows is about how many messages of a large group are sampled.
 	rows uint64
 
-	mu     sync.Mutex
-	groups []groupValues
+	mu sync.Mutex
+	// groups has the headers and properties. bodies is apart, so that its ids crowd out none of those.
+	groups, bodies []groupValues
+	// widths has what any sampled message of each group says.
+	widths []query.Widths
 	key    []byte
 }
 
@@ -32,6 +39,7 @@ type groupValues struct {
 	// values has them by their path and key.
 	values       map[string]*sampledValue
 	bytes, limit int
+	messages     int
 	// partial is set once a value or a field was dropped.
 	partial bool
 }
@@ -39,6 +47,8 @@ type groupValues struct {
 type sampledValue struct {
 	pathBytes int
 	count     int
+	// position is the earliest that its field has in a message.
+	position int
 	// second is the $time of a message that has it.
 	second                    int64
 	timestamp, recordsFailure bool
@@ -46,6 +56,8 @@ type sampledValue struct {
 
 func newValueSample(in *Input) *valueSample {
 	s := &valueSample{input: in, rows: sampledMessagesOfGroup, groups: make([]groupValues, len(in.Groups))}
+	s.bodies = make([]groupValues, len(in.Groups))
+	s.widths = make([]query.Widths, len(in.Groups))
 	counts := in.Counts[:len(in.Groups)]
 
 	sampled := func() (sum uint64) {
@@ -63,6 +75,7 @@ func newValueSample(in *Input) *valueSample {
 	for g, n := range counts {
 		share := (float64(min(n, s.rows))/total + 1/float64(len(counts))) / 2
 		s.groups[g] = groupValues{values: map[string]*sampledValue{}, limit: int(share * sampledValueBytes)}
+		s.bodies[g] = groupValues{values: map[string]*sampledValue{}, limit: int(share * sampledBodyBytes)}
 	}
 	return s
 }
@@ -70,20 +83,42 @@ func newValueSample(in *Input) *valueSample {
 // add may be called concurrently.
 func (s *valueSample) add(i *query.Inspection) {
 	for _, g := range i.Groups {
-		if priority(i)*float64(s.input.Counts[g]) >= float64(s.rows) {
+		rank := priority(i) * float64(s.input.Counts[g])
+		if rank >= float64(s.rows) {
 			continue
 		}
 
 		s.mu.Lock()
-		i.Values(func(v *query.InspectedValue) { s.addValue(&s.groups[g], i, v) })
+		i.Values(s.adderTo(&s.groups[g], i))
+		if rank < sampledBodiesOfGroup {
+			i.BodyValues(nil, s.adderTo(&s.bodies[g], i))
+			s.widths[g] = eitherOf(s.widths[g], i.Widths())
+		}
 		s.mu.Unlock()
 	}
 }
 
-func (s *valueSample) addValue(g *groupValues, i *query.Inspection, v *query.InspectedValue) {
+func eitherOf(a, b query.Widths) query.Widths {
+	return query.Widths{Republished: a.Republished || b.Republished, Named: a.Named || b.Named}
+}
+
+// adderTo returns the visitor for the values of one message.
+func (s *valueSample) adderTo(g *groupValues, i *query.Inspection) func(*query.InspectedValue) {
+	g.messages++
+	position := 0
+	return func(v *query.InspectedValue) {
+		position++
+		if len(v.Key) > 0 {
+			s.addValue(g, i, v, position)
+		}
+	}
+}
+
+func (s *valueSample) addValue(g *groupValues, i *query.Inspection, v *query.InspectedValue, position int) {
 	s.key = append(append(s.key[:0], v.Path...), v.Key...)
 	if known := g.values[string(s.key)]; known != nil {
 		known.count++
+		known.position = min(known.position, position)
 		return
 	}
 
@@ -92,7 +127,7 @@ func (s *valueSample) addValue(g *groupValues, i *query.Inspection, v *query.Ins
 	}
 	g.bytes += len(s.key) + sampledValueOverhead
 	g.values[string(s.key)] = &sampledValue{
-		pathBytes: len(v.Path), count: 1, second: i.Time.Unix(),
+		pathBytes: len(v.Path), count: 1, position: position, second: i.Time.Unix(),
 		timestamp: v.Kind == fieldtable.KindTimestamp, recordsFailure: i.RecordsFailure(v),
 	}
 }
@@ -114,4 +149,13 @@ func (g *groupValues) dropRarest() {
 			g.bytes -= len(key) + sampledValueOverhead
 		}
 	}
+}
+
+// keepFrequent drops the values that a good part of the messages do not have. A body has too many to count them all.
+func (g *groupValues) keepFrequent() {
+	const leastShare = 0.2
+
+	maps.DeleteFunc(g.values, func(_ string, v *sampledValue) bool {
+		return v.count == 1 || float64(v.count) < leastShare*float64(g.messages)
+	})
 }

@@ -95,14 +95,10 @@ func characterOf(name string) character {
 
 // typeName returns a type as type() takes it.
 func typeName(section contrast.Section, code uint8) string {
-	kind := fieldtable.Kind(code)
-	if name, ok := map[fieldtable.Kind]string{
-		fieldtable.KindLongStr: "string", fieldtable.KindDecimal: "number", fieldtable.KindBool: "boolean",
-		fieldtable.KindVoid: "null", fieldtable.KindTable: "object",
-	}[kind]; ok && section == contrast.Body {
-		return name
+	if section == contrast.Body {
+		return query.JSONTypeName(fieldtable.Kind(code))
 	}
-	return kind.String()
+	return fieldtable.Kind(code).String()
 }
 
 // typeWords returns a type as it is said after "is".
@@ -123,9 +119,8 @@ func wordsOf(conditions []contrast.Condition) (clauses []Clause, text string) {
 	var parts []string
 	for _, c := range conditions {
 		clause := clauseOf(c)
-		if c.Gone {
-			c.Was = 0 // the words leave out the other type, but Restore keeps it
-			clause.Says = clauseOf(c).Says + goneWords
+		if c.Gone && c.Test != contrast.HasType { // a null or another type is a defect, however old
+			clause.Says += goneWords
 		}
 		clauses, parts = append(clauses, clause), append(parts, clause.Path+" "+clause.Says)
 	}
