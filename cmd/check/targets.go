@@ -60,6 +60,7 @@ func timings() []figure {
 		{"BenchmarkExplanations", "reload/deliver", atMost, 0.05, "the same again", units("s/reload")},
 		{"BenchmarkExplanations", "peak-MiB", atMost, 96, "peak RSS of query --failures", nil},
 		{"BenchmarkCausePage", "now/then", atMost, 1.3, "the page of a cause of 100,000, time over release abe6269's", units("s/page", "peak-MiB")},
+		{"BenchmarkBodiesOnACausePage", "now/then", atMost, 1.3, "the same with JSON bodies of 1 KB, time over release c38b438's", units("s/page", "peak-MiB")},
 		{"BenchmarkMove", "move/shovel", atLeast, 0.6, "move, rate over a shovel's", units("msgs/s-move", "msgs/s-shovel", "peak-MiB")},
 		{"BenchmarkActionCost", "move-cpu/then", atMost, 0.4, "move of dead letters, CPU over release abe6269's", units("move-cpu-s", "move-s", "shovel-s")},
 		{"BenchmarkActionCost", "redrive-cpu/then", atMost, 0.4, "the same for a redrive", units("redrive-cpu-s")},

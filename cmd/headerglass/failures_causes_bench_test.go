@@ -96,9 +96,30 @@ func BenchmarkExplanations(b *testing.B) {
 func BenchmarkCausePage(b *testing.B) {
 	const headers = 14
 
-	dir := buildNowAndThen(b, "abe6269")
 	q := startBenchQueues(b, rabbittest.Options{})
 	q.fillDeadLetters(b, causesBacklog, headers)
+	q.timeCausePage(b, "abe6269")
+}
+
+// BenchmarkBodiesOnACausePage is BenchmarkCausePage for JSON bodies of 1 KB, against release c38b438. That read only a
+// sample of them. The values that they share are now counted in all, and here those reach to the end of each body.
+func BenchmarkBodiesOnACausePage(b *testing.B) {
+	const size = 1000
+
+	q := startBenchQueues(b, rabbittest.Options{})
+	q.fill(b, "parcels.dlq", 0, 100)
+	for _, m := range incidentBacklog(time.Now(), causesBacklog, size) {
+		m.Headers["x-death"].([]any)[0].(amqp.Table)["queue"] = "parcels"
+		m.Body = fmt.Appendf(nil, `{"pattern":"order_created","data":%s,"meta":{"channel":"web","test":false},"version":3}`, m.Body)
+		noError(b, q.ch.Publish("", "parcels.dlq", false, false, m))
+	}
+	q.awaitReady(b, "parcels.dlq", causesBacklog)
+	q.timeCausePage(b, "c38b438")
+}
+
+// timeCausePage takes the only cause in parcels.dlq.
+func (q *benchQueues) timeCausePage(b *testing.B, release string) {
+	dir := buildNowAndThen(b, release)
 	saved := filepath.Join(dir, "saved.parquet")
 	noError(b, exec.CommandContext(b.Context(), filepath.Join(dir, "now"), "export", q.url, "parcels.dlq", "-o", saved).Run()) // #nosec G204 -- built above
 	causes, err := exec.CommandContext(b.Context(), filepath.Join(dir, "now"), "query", saved, "--failures").Output()          // #nosec G204 -- built above
