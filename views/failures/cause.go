@@ -149,7 +149,7 @@ func (p *CausePage) Columns() (paths []string) {
 	}
 
 	for _, v := range p.Shared.Leading() {
-		if !slices.Contains(paths, v.Path) {
+		if !slices.Contains(paths, v.Path) && !query.IsBodyField(v.Path) { // which would replace the preview of the body
 			paths = append(paths, v.Path)
 		}
 	}
