@@ -248,7 +248,8 @@ func TestNodeCompareLiveAfterSpringsPublisherRestarted(t *testing.T) {
 
 	out, errs := q.compareLive(q.management)
 	wantSaid(t, errs, healthy)
-	if !strings.Contains(out, `"text":"$body.currency = CHF"`) || strings.Contains(out, "@vm") {
+	explained, _, _ := strings.Cut(out, `"in_common"`) // where the most frequent publisher is a plain count
+	if !strings.Contains(explained, `"text":"$body.currency = CHF"`) || strings.Contains(explained, "@vm") {
 		t.Errorf("want the currency and no process: %s", out)
 	}
 
