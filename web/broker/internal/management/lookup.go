@@ -13,7 +13,7 @@ import (
 func (m *Client) QueueWithPolicies(ctx context.Context, queue string, entry any, missing string) (set *policy.Set, err error) {
 	var asking sync.WaitGroup
 	asking.Go(func() { set = m.Policies(ctx, m.Dialer.VHost()) })
-	err = m.Get(ctx, nil, entry, missing, "queues", m.Dialer.VHost(), queue)
+	err = m.Get(ctx, withDepths(url.Values{}), entry, missing, "queues", m.Dialer.VHost(), queue)
 	asking.Wait()
 	return set, err
 }

@@ -2,6 +2,7 @@ package management
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -97,6 +98,29 @@ func TestHiddenMessagesAreWhatTheTotalHasMore(t *testing.T) {
 	} {
 		if got := decodeQueue(t, listed).Describe(nil).Hidden; got != want {
 			t.Errorf("%s: got %+v, want %+v", listed, got, want)
+		}
+	}
+}
+
+func TestDeadLettersOnTheirWayAreNotHidden(t *testing.T) {
+	samples := func(latestFirst string) string {
+		return `{"samples": [{"sample": ` + strings.ReplaceAll(latestFirst, " ", `}, {"sample": `) + `}]}`
+	}
+	for _, tc := range []struct {
+		totals, ready string
+		want          uint64
+	}{
+		{"9 9 9 0", "3 9 9 0", 6},
+		{"9 9 9 9", "3 3 3 3", 6},
+		{"9 20 40 50", "3 15 38 50", 6},
+		{"9 3 12 5", "3 3 3 3", 0},
+		{"9 15 3 3", "3 3 3 3", 0},
+		{"9 2 4 3", "3 2 4 3", 0},
+	} {
+		q := decodeQueue(t, `{"type": "quorum", "messages": 9, "messages_ready": 3, "messages_dlx": 6, "messages_details": `+samples(tc.totals)+
+			`, "messages_ready_details": `+samples(tc.ready)+`, "messages_unacknowledged_details": `+samples("0 0 0 0")+`}`)
+		if got := q.Hidden().Count(); got != tc.want {
+			t.Errorf("%+v: %d are hidden", tc, got)
 		}
 	}
 }

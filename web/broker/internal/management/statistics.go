@@ -92,7 +92,7 @@ func lastMinute() url.Values {
 // QueueStats returns nil after an error.
 func (m *Client) QueueStats(ctx context.Context, name string) (*Stats, error) {
 	stats := &Stats{detailedAt: time.Now()}
-	if err := m.Get(ctx, lastMinute(), stats, m.describe("queue", name), "queues", m.Dialer.VHost(), name); err != nil {
+	if err := m.Get(ctx, withDepths(lastMinute()), stats, m.describe("queue", name), "queues", m.Dialer.VHost(), name); err != nil {
 		return nil, err
 	}
 	return stats, nil
@@ -165,7 +165,8 @@ func (s *Snapshot) listStats(ctx context.Context, api *Client, names []string) {
 		var page struct{ Items []*Stats }
 		_ = api.Get(ctx, query, &page, "the queues", "queues", api.Dialer.VHost()) // they are then asked for one by one
 		for _, stats := range page.Items {
-			if stats != nil && s.queues[stats.Name] != nil {
+			// Only its own entry tells whether a queue's hidden messages are on their way.
+			if stats != nil && s.queues[stats.Name] != nil && stats.Hidden().Count() == 0 {
 				s.queues[stats.Name].stats = stats
 			}
 		}
