@@ -56,7 +56,10 @@ async function fetchPage() {
     const { response: answer, text } = await fetchForList(state.url || location.href, options);
     const page = new DOMParser().parseFromString(text, "text/html");
     const next = page.getElementById("behind");
-    if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) location.reload(); // not a proxy's 404: the queue is closed
+    if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) { // not a proxy's 404: the queue is closed
+      history.replaceState(history.state, "", state.url || location.href); // which names the queue, and not its namesake
+      location.reload();
+    }
     const isOwnError = answer.headers.has("Content-Security-Policy") && answer.headers.get("Content-Type")?.startsWith("text/plain");
     state.error = answer.ok ? "" : isOwnError ? text.trim() : `The server answers with status ${answer.status}.`;
     if (answer.ok && next) {

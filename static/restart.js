@@ -53,6 +53,13 @@ async function obstacle() {
   return "headerglass has restarted, and does not have the open message. Close it to update the list.";
 }
 
+/** Ties the page's URL to its queue, since the new run may give that name to another. */
+function placedURL() {
+  const url = new URL(location.href);
+  if (live.dataset.place && !url.searchParams.has("place")) url.search += (url.search ? "&" : "") + live.dataset.place.slice(1);
+  return url;
+}
+
 const isWaiting = () => isUpdating() || isUnreachable() || Date.now() - page.typedAt < typingMs;
 
 async function follow() {
@@ -61,6 +68,7 @@ async function follow() {
     report("restart", why);
     if (!why && !isWaiting()) {
       noteRestart();
+      history.replaceState(history.state, "", placedURL());
       location.reload();
       return;
     }

@@ -51,6 +51,8 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 		p.Current.URL = p.Links.Explained()
 		p.Current.Completes = p.Unexplained && !req.Longer
 	}
+	// The tab may stay open across a restart.
+	p.Current.URL = p.Links.PlacedAlone(cmp.Or(p.Current.URL, p.Links.Regrouped(req.By)))
 
 	var groups []failures.Group
 	for _, c := range found.ByCause() {

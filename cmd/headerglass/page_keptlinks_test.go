@@ -438,4 +438,22 @@ func TestNodeASummarysLinkOffersItsOwnQueueAfterARestart(t *testing.T) {
 	p.click("Open queue")
 	p.reads(".picker summary", "dlq in production")
 	p.reads("#taken", "redrive of 5 messages")
+
+	// A tab that stays open must not turn into the namesake that the next run opens first.
+	for _, page := range []string{"/failures", "/?view=list"} {
+		p.open("/help")
+		x.stop()
+		x.start()
+		open("staging")
+		p.open("/s/dlq" + page)
+		p.reads(".picker summary", "dlq in staging")
+
+		x.stop()
+		x.start()
+		token := getJSON[struct{ Token string }](t, x.site+"/api/actions").Token
+		resp, err := http.PostForm(x.site+"/queues", url.Values{"token": {token}, "do": {"look"}, "vhost": {"production"}, "queue": {"dlq"}})
+		noError(t, err)
+		noError(t, resp.Body.Close())
+		p.reads("h1", "dlq in staging is not open")
+	}
 }
