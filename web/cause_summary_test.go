@@ -68,3 +68,16 @@ func TestTheOnlyExplanationHasNoTable(t *testing.T) {
 		t.Errorf("the explanation is there %d times, want once, and no table", n)
 	}
 }
+
+func TestASummaryLeavesOutWhatBodiesMerelyShare(t *testing.T) {
+	f := newFixture(t)
+	for range 20 {
+		f.add(message{body: []byte(`{"api_key":"sk_live_123"}`), headers: table("x-exception-message", "no", "region", "north", "x-retry-count", "3")})
+	}
+
+	page := f.get(f.get("/failures").link("cause")).wantText("sk_live_123")
+	summary, _ := attr(find(page.html(), "id", "copy-summary"), "data-text")
+	if !strings.Contains(summary, "In common: region = north") || strings.Contains(summary, "sk_live") || strings.Contains(summary, "x-retry-count") {
+		t.Errorf("got\n%s\nwant the region, and neither the key nor the count of retries", summary)
+	}
+}

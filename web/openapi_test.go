@@ -171,6 +171,16 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	f.archive.MarkNoTime(1)
 	holds("/api/messages/1", 200)
 	holds("/api/count?time=event&to=2020-01-01", 200)
+	f = fixtureWith(t, []message{{headers: encode.Table(func(e *encode.Encoder) {
+		e.Array("x-death", func(e *encode.Encoder) {
+			e.Nested("", func(e *encode.Encoder) {
+				e.Int64("count", 3)
+				e.Str("reason", "rejected")
+				e.Timestamp("time", 1500000000)
+			})
+		})
+	})}})
+	holds("/api/count?time=event&from=2020-01-01", 200)
 	seen["ahead"] = true // needs an indexed history: TestWholeWordsComeBeforeTheScanEnds holds it to the document
 	for name := range namedMembers(said.Components.Schemas) {
 		if !seen[name] {

@@ -93,6 +93,12 @@ func EchoesFailure(path string) bool {
 	return !strings.HasPrefix(path, "$") && failure.Echoes(path)
 }
 
+// CountsOwnRetries reports whether a path is that of a header in which a worker counts its attempts. Publishers set a
+// bare name such as retries too.
+func CountsOwnRetries(path string) bool {
+	return strings.HasPrefix(path, "x-") && failure.CountsRetries(path)
+}
+
 func (w *valueWalker) showProperties() {
 	if w.properties == nil {
 		for _, name := range []string{

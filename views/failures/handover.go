@@ -60,6 +60,13 @@ func (p *CausePage) commonPhrases() (phrases []string) {
 		said = append(said, v.Filter)
 	}
 
+	// A summary is pasted into tickets and chats. What bodies merely have in common may be a key or an address.
+	for _, v := range p.Shared.Values {
+		if query.IsBodyField(v.Path) && !v.SetsApart {
+			said = append(said, v.Filter)
+		}
+	}
+
 	for _, v := range p.Shared.Leading(said...) {
 		phrases = append(phrases, p.sharedPhrase(&v))
 	}

@@ -181,7 +181,7 @@ func compareFields(a, b string) int {
 
 func isBookkeeping(path string) bool {
 	return slices.Contains([]string{"$message_id", "$correlation_id", "$reply_to", "x-stream-offset"}, path) ||
-		stamps.Named(path) || query.EchoesFailure(path)
+		stamps.Named(path) || query.EchoesFailure(path) || query.CountsOwnRetries(path)
 }
 
 // isTime is false for a day that all messages share, since releases are named so.
