@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/url"
+	"strings"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -44,12 +45,9 @@ func TestNodeTheRestOfAnEndedTrialCanBePlanned(t *testing.T) {
 	a.expectOnly(map[string]int{})
 }
 
-func TestNodeTheStatusCountsTheDeliveriesOfPlans(t *testing.T) {
+func TestNodeCompatTheStatusCountsTheDeliveriesOfPlans(t *testing.T) {
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
-	if a.node.AtLeast(4, 3) { // a requeue is no delivery there
-		return
-	}
 	a.deadLetters(2, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 20})
 	w, end := a.follow(a.url, "dlq", "--management", a.management, "--accept", "redelivery-count")
 	defer end()
@@ -58,5 +56,9 @@ func TestNodeTheStatusCountsTheDeliveriesOfPlans(t *testing.T) {
 	for range 3 {
 		w.step("/api/actions?id="+w.step("/api/actions", "do=delete").ID, "do=stop")
 	}
-	a.awaitText(w.site+"/", "delivery 4 of 20")
+	if !a.node.AtLeast(4, 3) {
+		a.awaitText(w.site+"/", "delivery 4 of 20")
+	} else if page := pageText(t, w.site+"/"); strings.Contains(page, "delivery 4 of") {
+		t.Errorf("a requeue is no delivery on this broker, but the page counts it: %s", page)
+	}
 }
