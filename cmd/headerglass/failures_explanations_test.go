@@ -127,6 +127,7 @@ func TestNodeExplanationsAreTheSameHoweverAsked(t *testing.T) {
 
 // TestNodeFromACauseToItsRepair is not parallel, because the page leaves out explanations that exceed its time limit.
 func TestNodeFromACauseToItsRepair(t *testing.T) {
+	testtier.Exhaustive(t)
 	const n, mended = 20_000, 2500
 	a, now := startActing(t, sharedNode.Node(t)), time.Now()
 	a.plantIncidents(now, n)

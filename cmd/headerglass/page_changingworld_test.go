@@ -13,6 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
@@ -31,6 +32,7 @@ type changingWorld struct {
 }
 
 func TestNodeCompatThePageStaysTrue(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	node := rabbittest.NewLazy(rabbittest.Options{})
 	t.Cleanup(node.Stop)

@@ -23,7 +23,7 @@ import (
 // TestNodeEveryEngine is one journey by pointer, in each engine of browsers. It is not declared a journey, so that the
 // default tier needs only Chromium. -pictures keeps its screenshots.
 func TestNodeEveryEngine(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 
 	for _, engine := range []webdriver.Engine{webdriver.Chromium, webdriver.Firefox, webdriver.WebKit} {
 		t.Run(string(engine), func(t *testing.T) {

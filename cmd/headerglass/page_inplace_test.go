@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -184,6 +185,7 @@ func (u *listUser) travel(by int) {
 }
 
 func TestNodeListIsUpdatedInPlace(t *testing.T) {
+	testtier.Exhaustive(t)
 	_, site := serveFailedOrders(t)
 	checks := []struct {
 		name  string

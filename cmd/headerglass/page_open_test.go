@@ -10,6 +10,7 @@ import (
 )
 
 func TestNodeAnOpenPageKeepsItselfCurrent(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	t.Run("followed", func(t *testing.T) { pageKeepsItselfCurrent(t, false) })
 	t.Run("held", func(t *testing.T) { pageKeepsItselfCurrent(t, true) })

@@ -9,6 +9,7 @@ import (
 	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -33,6 +34,7 @@ type operator struct {
 // statistics interval. It mostly waits for those statistics, so both operators take each step together. Its name
 // lacks the prefix TestNode, with which cmd/check would repeat that wait on a second version.
 func TestOperatorsDay(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	operators := []*operator{
 		{name: "URL QUEUE", page: &newcomer{t: t, ctx: browsertest.Start(t)}},

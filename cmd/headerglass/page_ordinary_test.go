@@ -26,6 +26,7 @@ type ordinaryCheck struct {
 
 // TestOrdinaryQueuesAreLegible measures the page on queues that have many, long and nested values.
 func TestOrdinaryQueuesAreLegible(t *testing.T) {
+	testtier.Exhaustive(t)
 	cases := []ordinaryCase{
 		{ordinaryOrders(), []string{"tenant", "__TypeId__"}},
 		{ordinaryDeadLetters(), []string{"x-exception-message", "region"}},

@@ -13,6 +13,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/capture"
@@ -189,6 +190,7 @@ func (p *publishing) publishFile(t *testing.T, env environment, file string, fla
 }
 
 func TestNodeCompatPublishAndLake(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	p := startPublishingWith(t, rabbittest.Options{Config: "max_message_size = 4096\n"})
 	for name, rejected := range map[string]string{

@@ -7,11 +7,13 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // The explorers do not share the journal of the redrives, so to them each is a short visit of an unknown client.
 func TestNodeRedrivesFromAnotherJournalAreNoWorker(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.queue("orders", nil)

@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
@@ -41,6 +42,7 @@ func (c *client) openInUse(t *testing.T, cfg Config, queues int) (sources []*run
 }
 
 func TestNodeRequestsAndConnectionsOfManyQueues(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	type explorer struct {
 		queues, mostRequests, mostConnections int
