@@ -256,7 +256,7 @@ func TestAnOpenedQueueOutlivesARestart(t *testing.T) {
 	p.open("/s/orders/?q=tenant")
 	p.awaitRows(50)
 	seq := p.openFirstRow()
-	p.reads(".origin", "Failed 2026-11-02 07:50:10")
+	p.reads(".origin", "First failed 2026-11-02 07:50:10")
 	p.reads("#rows .sel", "07:50:10")
 
 	x.stop()

@@ -919,7 +919,7 @@ func row(r Row, l *List, selected bool, zone *time.Location, message func(addres
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 62, " <small class=\"read\" title=\"The message has failed again since. RabbitMQ records only the first time.\">first</small>")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 62, " <small class=\"read first\" title=\"The message has failed again since. RabbitMQ records only the first time.\">first</small>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

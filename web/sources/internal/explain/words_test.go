@@ -13,7 +13,7 @@ func TestWordsOf_AGoneTypeCanStillBeRestored(t *testing.T) {
 		Type: uint8(fieldtable.KindInt64), Was: uint8(fieldtable.KindInt32),
 	}})
 
-	want := Clause{Path: "n", Says: "is int64" + goneWords, Restore: "int32"}
+	want := Clause{Path: "n", Says: "is int64, was int32", Restore: "int32"}
 	if clauses[0] != want {
 		t.Errorf("got %+v, want %+v", clauses[0], want)
 	}
