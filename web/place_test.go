@@ -75,7 +75,9 @@ func (f *fixture) wantHomes(link string, want ...string) {
 }
 
 func TestAKeptLinkFollowsItsQueueToAnotherName(t *testing.T) {
-	prod, staging, test := ordersIn("prod"), ordersIn("staging"), ordersIn("test")
+	prod := ordersIn("prod")
+	staging := ordersIn("staging")
+	test := ordersIn("test")
 	before := openedAt(t, &fakePicker{}, nil, prod, staging)
 	message, _ := attr(find(before.get("/s/orders.dlq/m/1").html(), "id", "link"), "data-link")
 

@@ -262,7 +262,8 @@ func (w *namesakeWorld) expectActionsTaken(q namesake, cause string, hasCause bo
 	for _, found := range regexp.MustCompile(`journal id ([^<\s]+)`).FindAllStringSubmatch(w.request(cause, nil).text, -1) {
 		got = append(got, found[1])
 	}
-	if slices.Sort(got); !slices.Equal(got, want) {
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
 		w.t.Errorf("%v: got the actions %q, want %q", q, got, want)
 	}
 }

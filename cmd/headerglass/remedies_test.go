@@ -25,7 +25,7 @@ func TestRemediesNameFlags(t *testing.T) {
 	for i := range remedies.NumField() {
 		name, remedy := remedies.Type().Field(i).Name, remedies.Field(i).String()
 		named := regexp.MustCompile(`--[a-z-]+`).FindAllString(remedy, -1)
-		if len(named) == 0 {
+		if len(named) == 0 && name != "Consent" { // only a plan on the page has that, beside its button
 			t.Errorf("%s names no flag: %q", name, remedy)
 		}
 		command := cmp.Or(commands[name], "serve")

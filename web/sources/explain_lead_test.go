@@ -70,7 +70,8 @@ func TestExplain_TheDefectOfOlderFailuresExplainsNothing(t *testing.T) {
 			})
 
 			g := explainedAmong(t, sourceAt(t, "dead", "shop", "", older, newer))["timeout"]
-			if expectFindings(t, g, 0); !g.New {
+			expectFindings(t, g, 0)
+			if !g.New {
 				t.Error("the cause is not new, so it was not compared")
 			}
 		})
