@@ -203,7 +203,10 @@ func (w *changingWorld) actOnPage(filter string, form url.Values, count int) {
 	await := func(stage string) {
 		eventually.Equal(w.t, hangTimeout, "the action is "+stage, func() string { return getJSON[jobs](w.t, w.site+job).Actions[0].Stage }, stage)
 	}
-	await("planned")
+	eventual(w.t, "the plan is made", func() bool { return getJSON[jobs](w.t, w.site+job).Actions[0].Stage != "planning" })
+	if answer := string(get(w.t, w.site+job, http.StatusOK)); !strings.Contains(answer, `"stage":"planned"`) {
+		w.t.Fatalf("there is no plan: %s", answer)
+	}
 	w.post(job, url.Values{"do": {"confirm"}, "count": {fmt.Sprint(count)}}, nil)
 	await("ended")
 }

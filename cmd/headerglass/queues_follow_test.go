@@ -70,7 +70,8 @@ func TestNodeActionsTakeCopiesOfAQueueInUseAfterAPass(t *testing.T) {
 
 	w.post("/queues", url.Values{"do": {"read"}}, nil)
 	eventually.Contains(t, hangTimeout, "the copies can be chosen", func() string { return string(get(t, w.site+"/?view=list", 200)) }, `1@`)
-	w.actOnPage("i = 2", url.Values{"do": {"delete"}}, 1)
+	// The plan needs consent too, once the statistics list the consumer.
+	w.actOnPage("i = 2", url.Values{"do": {"delete"}, "accept": {"shared-queue"}}, 1)
 	a.untilWaiting(t, "dlq", 1)
 }
 

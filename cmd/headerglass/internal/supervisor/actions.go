@@ -39,7 +39,7 @@ func (s *Supervisor) borrow(ctx context.Context, name string, consents func() bo
 	cfg := *m.spec.Broker
 	cfg.ModeConsents = cfg.ModeConsents || (!cfg.Adaptive && !cfg.Snapshot) // --mode peek
 	cfg.Prompt = &broker.Prompt{Ask: func(context.Context, string, string) bool { return consents() }}
-	cfg.Remedies.Consent = "to read it anyway, plan again with your consent"
+	cfg.Remedies.Consent = "plan again with your consent"
 	cfg.OnDeliveryCount = m.consumer.NoteDeliveryCount
 	cfg.Shared = nil
 	cfg.Logger = m.log
