@@ -161,8 +161,8 @@ func (j *incidentJourney) seeWhatTimeoutsShare() {
 	j.Await("both queues of the key are offered", `$$("#live-comparison [name=queue]").map((e) => e.value).sort()`, "audit,orders")
 
 	inNorth := j.failedBefore(orderTimedOut, func(h handledOrder) bool { return h.Headers["region"] == "eu-north" })
-	j.press(".shared-fold summary", "region") // it is as frequent among the rejections
-	j.press(".shared-fold a", "eu-north")
+	j.press("#shared-same summary", "") // the region is as frequent among the rejections
+	j.press("#shared-same a", "eu-north")
 	j.Await("a value is a filter", shownTotal, inNorth)
 }
 
