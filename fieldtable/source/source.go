@@ -31,6 +31,8 @@ type Status struct {
 	Pass Pass
 	// Copying is set once the source has a private queue.
 	Copying *Copying
+	// AllTraffic is set if the source copies a whole virtual host.
+	AllTraffic *AllTraffic
 	// Sampling is set while the queue is sampled: instead of holding in Peek mode, or beside a copy.
 	Sampling *Sampling
 	// Name is what is read or copied: the queue, stream or exchange, or the files in Replay.
