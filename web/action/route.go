@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -213,20 +212,17 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) erro
 	return failure()
 }
 
-// isDirectReplyTo reports whether a key names no queue, but a consumer to which the default exchange delivers.
-func isDirectReplyTo(key string) bool { return strings.HasPrefix(key, "amq.rabbitmq.reply-to") }
-
 func (l *lookup) queueLikeKey(ctx context.Context, t *target, a address) answer {
 	switch {
 	case a.manyKeys: // only the management API's list of queues can rule them all out
 		model := l.model(ctx)
 		for _, key := range t.furtherKeys {
-			if _, listed := model.Queue(key); listed != no || isDirectReplyTo(key) {
+			if _, listed := model.Queue(key); listed != no || routing.IsDirectReplyTo(key) {
 				return unknown
 			}
 		}
 		return no
-	case isDirectReplyTo(a.key):
+	case routing.IsDirectReplyTo(a.key):
 		return yes
 	}
 

@@ -111,6 +111,14 @@ func (c *Consumer) Routing() routing.Loader {
 	return c.host.api.Routes
 }
 
+// Timeline returns the listings of the virtual host, for sources.Source. It is nil unless the source is a copy.
+func (c *Consumer) Timeline() *routing.Timeline {
+	if c.initial.Mode != source.Copy {
+		return nil
+	}
+	return &c.host.api.Timeline
+}
+
 // subject is what a copy watches.
 func (c *Consumer) subject(private string) management.Subject {
 	if c.initial.copiesQueue() {

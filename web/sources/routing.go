@@ -2,6 +2,7 @@ package sources
 
 import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -11,4 +12,17 @@ func (v View) Routing(m archive.Message) routing.Loader {
 		return v.members[i].Routing()
 	}
 	return nil
+}
+
+// Reached returns who got m when it was published. It asks the broker nothing. A message that was read from a queue
+// may have been published at any time, so for that it is unknown, unless the message is a record of the firehose.
+func (v View) Reached(m archive.Message) routereport.Reached {
+	i := v.of(m)
+	switch {
+	case i >= 0 && v.members[i].Timeline != nil:
+		return v.members[i].Timeline.Reached(m)
+	case m.Traced():
+		return new(routing.Timeline).Reached(m)
+	}
+	return routereport.Reached{}
 }

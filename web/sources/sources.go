@@ -41,6 +41,8 @@ type Source struct {
 	Peek func(source.PeekAction) error
 	// Routing is broker.Consumer.Routing. It is nil if the source is not a broker.
 	Routing func() routing.Loader
+	// Timeline is broker.Consumer.Timeline. It is nil unless the source copies messages as they are published.
+	Timeline *routing.Timeline
 	// FailedIn is action.FailedIn at the broker of the source. It may be nil.
 	FailedIn func(archive.Message) []string
 	// Bodies has more of bodies than the archive. Nil: nobody has.

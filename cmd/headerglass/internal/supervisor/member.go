@@ -139,6 +139,7 @@ func (s *Supervisor) openBroker(m *member) error {
 	}
 	m.Peek = consumer.Peek
 	m.Routing = consumer.Routing
+	m.Timeline = consumer.Timeline()
 	if !m.Unlisted || cfg.VHost != "" { // a message names the queue to copy, so the page must be free to open any there
 		m.Baselines = memberBaselines{s, m}
 		m.FailedIn = m.lookUpOrigin

@@ -11,7 +11,7 @@ import (
 )
 
 // CopyPrefix begins the name of a copy's queue where that is durable. Elsewhere it is exclusive, and the server names it.
-const CopyPrefix = "headerglass.copy."
+const CopyPrefix = routing.CopyPrefix
 
 // These are added to the name of a guarded copy's queue.
 const (

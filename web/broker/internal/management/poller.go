@@ -24,6 +24,9 @@ const routesLifetime = 3 * time.Second
 // Poller asks the API once for all sources of a virtual host. It has no goroutine: whoever first needs a newer
 // Snapshot takes it, and the others wait for that one.
 type Poller struct {
+	// Timeline has each complete listing.
+	Timeline routing.Timeline
+
 	client  atomic.Pointer[Client]
 	polling chan struct{} // has a token while a Snapshot is taken
 
@@ -50,6 +53,9 @@ func (p *Poller) Watch(s Subject) *Watch {
 	defer p.mu.Unlock()
 	w := &Watch{poller: p, seen: time.Now()}
 	p.watches[w] = s
+	if s.Private != "" {
+		p.Timeline.RecordCopy(s.Private)
+	}
 	return w
 }
 
@@ -169,6 +175,9 @@ func (p *Poller) poll(ctx context.Context, relist bool, suffices func(*Snapshot)
 		p.mu.Lock()
 		p.latest = next
 		p.mu.Unlock()
+	}
+	if t := next.topology; t.err == nil && t.listedAt.After(previous.topology.listedAt) {
+		p.Timeline.Record(t.Routes(), next.At)
 	}
 	return next
 }
