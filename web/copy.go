@@ -48,7 +48,7 @@ func copiedPart(m archive.Message, shown facts.Message, d *fieldtable.Dialect, p
 	var scratch query.Scratch
 	if part == "decompressed" {
 		var whole bool
-		shown.Body, whole = scratch.Body(m)
+		shown.Body, whole, _ = scratch.ShownBody(m)
 		shown.BodySize = math.MaxUint64 // unknown
 		if whole {
 			shown.BodySize = uint64(len(shown.Body))

@@ -146,14 +146,15 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 // maxBodyFields is how many fields of a JSON body get tools, which take half a kilobyte for each.
 const maxBodyFields = 5000
 
-// decompressedJSON returns the text that the list shows of a compressed JSON body, or nil. A body without fields is not read again.
+// decompressedJSON returns the text that the list shows of a body that is compressed JSON or MessagePack, or nil.
+// Another body without fields is not read again.
 func decompressedJSON(m archive.Message, document query.BodyDocument) []byte {
-	if len(document.Fields) == 0 {
+	if len(document.Fields) == 0 && !query.ReadsAsJSON(m.Unwrapped(), m.Body()) {
 		return nil
 	}
 
-	text, _ := new(query.Scratch).Body(m)
-	if bytes.Equal(text, m.Body()) || bytes.IndexAny(bytes.TrimSpace(text), "{[") != 0 {
+	text, _, converted := new(query.Scratch).ShownBody(m)
+	if !converted && (bytes.Equal(text, m.Body()) || bytes.IndexAny(bytes.TrimSpace(text), "{[") != 0) {
 		return nil
 	}
 	return text

@@ -292,7 +292,7 @@ func TestTheOpenedBodyMarksTheMatch(t *testing.T) {
 	for target, want := range map[string][]string{
 		"/m/1?tab=body" + search(`"status": "failed",`): {`"status": `, `"failed"`, ",", `"status":"failed",`}, // a value has its own colour
 		"/m/3?tab=body" + search("NOT FOUND"):           {"not found"},
-		"/m/5?tab=open" + search("4711"):                {"4711"},
+		"/m/5?tab=open" + search("4711"):                {"4711", "4711"},
 		"/m/6?tab=body&body=13744" + search("needle"):   {"Needle"},
 	} {
 		if got := marks(f.get(target).want(http.StatusOK), "inspector"); !slices.Equal(got, want) {
@@ -313,7 +313,13 @@ func TestARowShowsMessagePackAsJSON(t *testing.T) {
 		}
 	}
 	f.get("/m/1?tab=open").wantText(`data-text="[&#34;ORD-1&#34;,4711]"`)
-	f.get("/api/count?q=" + url.QueryEscape("$body CONTAINS '4711'")).wantText(`"count":0`)
+	f.get("/api/count?q=" + url.QueryEscape("$body CONTAINS '4711'")).wantText(`"count":1`)
+	f.get("/m/1").wantText("MessagePack as JSON", `data-path="$body[1]"`, "As it was sent")
+
+	f.add(message{body: packed(map[string]any{"battery": 9})})
+	f.get("/api/count?q=" + url.QueryEscape("$body.battery < 10")).wantText(`"count":1`)
+	f.get("/?bodyfields=1").wantText("facet=%24body.battery")
+	f.get("/m/3?part=decompressed").wantText(`"battery": 9`)
 }
 
 // fillWithEveryKind stores messages of the demo and of the frameworks, and some whose text the page has to escape.

@@ -36,7 +36,7 @@ func DocumentOf(m archive.Message, limit int) BodyDocument {
 	}
 
 	r := documentReader{limit: limit, seen: map[string]bool{}}
-	r.message = m
+	r.message = m.Unwrapped()
 	text := body.Unquoted(r.bodyContent())
 	if !r.body.decoder.Walk(text, maxSteps, r.add) {
 		r.dropUnclosed(text)

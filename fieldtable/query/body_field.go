@@ -36,9 +36,18 @@ func (s *Scratch) bodyTexts() []body.Text {
 	return c.texts
 }
 
-// bodyContent returns what is inside all layers of the body.
+// bodyContent returns what is inside all layers of the body, with MessagePack as JSON.
 func (s *Scratch) bodyContent() body.Text {
 	texts := s.bodyTexts()
+	return texts[len(texts)-1]
+}
+
+// unconvertedContent is bodyContent as a consumer gets it.
+func (s *Scratch) unconvertedContent() body.Text {
+	texts := s.bodyTexts()
+	if s.body.decoder.Converted() && len(texts) > 1 { // of an opaque body, only one is left
+		return texts[len(texts)-2]
+	}
 	return texts[len(texts)-1]
 }
 
@@ -67,6 +76,13 @@ func (s *Scratch) Body(m archive.Message) (text []byte, whole bool) {
 	s.start(fieldtable.Lenient(), nil, nil)
 	decompressed := s.bodyCache().decoder.Decompress(storedBody(&s.message))
 	return decompressed.Bytes, decompressed.Whole
+}
+
+// ShownBody is [Scratch.Body] with MessagePack as JSON. converted reports whether it was that.
+func (s *Scratch) ShownBody(m archive.Message) (text []byte, whole, converted bool) {
+	text, whole = s.Body(m)
+	shown, converted := s.body.decoder.AsJSON(body.Text{Bytes: text, Whole: whole})
+	return shown.Bytes, shown.Whole, converted
 }
 
 // wholeBody is the property $body. Where one value is needed, as for an ordering, it is the first of the texts.

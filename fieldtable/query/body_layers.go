@@ -2,6 +2,7 @@ package query
 
 import (
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/printable"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
@@ -49,8 +50,16 @@ func UnpackHeader(value []byte) (layers []BodyLayer, produced int) {
 // IsMessagePack reports whether a content type declares MessagePack, or b is exactly one map or array of it.
 func IsMessagePack(contentType string, b []byte) bool { return body.IsMessagePack(contentType, b) }
 
-// MessagePackAsJSON returns about the first limit bytes of the JSON in which search() looks. It ends at damage.
-func MessagePackAsJSON(b []byte, limit int) []byte { return body.AppendMessagePack(nil, b, limit) }
+// ReadsAsJSON reports whether the decompressed body of m is MessagePack that is shown and filtered as JSON.
+func ReadsAsJSON(m archive.Message, content []byte) bool {
+	return body.ReadsAsJSON(storedBody(&m).ContentType, content)
+}
+
+// MessagePackAsJSON returns about the first limit bytes of the JSON that filters read. It ends at damage.
+func MessagePackAsJSON(b []byte, limit int) []byte {
+	converted, _ := body.AppendMessagePack(nil, b, limit)
+	return converted
+}
 
 // OuterBodyLayer returns the name of the first of BodyLayers, or "". It seldom has to unpack anything.
 func OuterBodyLayer(contentEncoding string, raw []byte) string {

@@ -19,12 +19,14 @@ func (syntaxCheck) holds(s *Scratch, _ *datum) truths {
 		return isNo
 	case s.message.BodyRedacted():
 		return isUnknown
-	case !s.bodyContent().Whole:
+	}
+
+	content := s.unconvertedContent()
+	if !content.Whole {
 		return noOrYes
 	}
 
-	content := s.bodyContent().Bytes
-	wellFormed := parses(content) || (s.isBatch() && body.ParsesAsBatch(content, parses))
+	wellFormed := parses(content.Bytes) || (s.isBatch() && body.ParsesAsBatch(content.Bytes, parses))
 	return truthOf(!wellFormed)
 }
 

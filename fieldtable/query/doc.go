@@ -56,7 +56,7 @@
 // In a path, the first name is bare or quoted, and a dot in a bare one belongs to
 // it: "stamps".group is a field of the table stamps, stamps.group a header.
 //
-// $body alone is the body's text, decompressed. With steps it is a field of a JSON body, and there
+// $body alone is the body's text, decompressed. With steps it is a field of a JSON or MessagePack body, and there
 // every dot is a step. $failure.reason, $failure.cause and the others are read from a failed
 // message by the convention of its framework; [Help] lists them.
 //

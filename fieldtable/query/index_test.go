@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tinylib/msgp/msgp"
+
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
@@ -23,6 +25,8 @@ func indexedMessage(r *rand.Rand, i int) (m testMessage, body []byte) {
 		body = []byte(inBase64(string(body)))
 	} else if i%7 == 0 { // MessagePack, in which no digits stand
 		body = binary.BigEndian.AppendUint32([]byte{0x91, 0xce}, uint32(7000000+i)) // #nosec G115 -- not negative
+	} else if i%11 == 0 {
+		body = msgp.AppendString([]byte("\x81\xa2id"), id)
 	}
 	m.bodySize = uint64(len(body) + pick(r, 0, 0, 0, r.Intn(5000))) // #nosec G115 -- not negative
 	if r.Intn(2) == 0 {

@@ -186,11 +186,6 @@ func (x *wordIndexer) addBody(s *Scratch) int {
 			return whole
 		})
 	}
-	if whole && s.hasMessagePack(text) {
-		x.text = body.AppendMessagePack(x.text[:0], text, MaxBodyLayerBytes)
-		x.addWords(&x.body, x.text)
-		whole = len(x.text) < MaxBodyLayerBytes
-	}
 	if !whole {
 		return oddBody
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"hash/crc32"
-	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
@@ -47,16 +46,7 @@ func (b *bodyPhrase) holds(s *Scratch, _ *datum) truths {
 		return found != isYes
 	}
 
-	texts := s.bodyTexts()
-	s.body.decoder.EachForm(texts, try)
-	if found == isYes {
-		return isYes
-	}
-
-	if content := texts[len(texts)-1]; s.hasMessagePack(content.Bytes) {
-		s.text = body.AppendMessagePack(s.text[:0], content.Bytes, MaxBodyLayerBytes)
-		try(body.Text{Bytes: s.text, Whole: content.Whole && len(s.text) < MaxBodyLayerBytes})
-	}
+	s.bodyCache().decoder.EachForm(s.bodyTexts(), try)
 	if mayBeException && found != isYes && b.inException(s) {
 		return isYes
 	}
@@ -72,10 +62,6 @@ func appendChecksum(dst, stored []byte) []byte {
 	var sum [crc32.Size]byte
 	binary.BigEndian.PutUint32(sum[:], crc32.ChecksumIEEE(stored))
 	return hex.AppendEncode(dst, sum[:])
-}
-
-func (s *Scratch) hasMessagePack(content []byte) bool {
-	return len(content) > 0 && content[0] >= utf8.RuneSelf && body.IsMessagePack(string(storedBody(&s.message).ContentType), content)
 }
 
 func (*bodyPhrase) absent() truths { return isUnknown }

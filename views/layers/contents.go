@@ -203,10 +203,10 @@ func (l *list) value(all, b []byte, level int, name string) (rest []byte, ok boo
 		row.Type, row.Text = "uint", strconv.FormatUint(v, 10)
 	case msgp.Float32Type:
 		_, rest, err = msgp.ReadFloat32Bytes(b)
-		row.Type, row.Text = "float 32", string(query.MessagePackAsJSON(b, maxText))
+		row.Type, row.Text = "float 32", floatText(b)
 	case msgp.Float64Type:
 		_, rest, err = msgp.ReadFloat64Bytes(b)
-		row.Type, row.Text = "float 64", string(query.MessagePackAsJSON(b, maxText))
+		row.Type, row.Text = "float 64", floatText(b)
 	case msgp.BoolType:
 		var v bool
 		v, rest, err = msgp.ReadBoolBytes(b)
@@ -256,6 +256,9 @@ func (l *list) value(all, b []byte, level int, name string) (rest []byte, ok boo
 	}
 	return rest, true
 }
+
+// floatText writes a float as the list does, without the quotes that JSON needs around NaN.
+func floatText(b []byte) string { return strings.Trim(string(query.MessagePackAsJSON(b, maxText)), `"`) }
 
 // Avro lists what an Avro single object says without its schema: which schema it is of, and its
 // octets (Avro 1.11, "Single-object encoding").

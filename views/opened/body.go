@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/internal/bodyformat"
 	"github.com/headerglass/headerglass/views/kit"
 )
 
@@ -119,6 +120,8 @@ func (in *Opened) bodyFormat() string {
 	switch {
 	case in.Body.JSON != nil:
 		return "JSON"
+	case in.decompressed != nil && in.Inside.Name == bodyformat.MessagePack:
+		return "MessagePack as JSON"
 	case in.decompressed != nil:
 		return "JSON in " + in.Inside.Name
 	case in.Inside != nil:

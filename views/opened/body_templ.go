@@ -248,12 +248,12 @@ func decompressedBody(in *Opened, b *Body) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		if b.JSON != nil {
-			templ_7745c5c3_Err = bodyJSON(in, b.JSON, "Body, decompressed").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = bodyJSON(in, b.JSON, "Body, decoded").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 		} else {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "<div class=\"mono content text\" tabindex=\"0\" role=\"group\" aria-label=\"Body, decompressed\">")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "<div class=\"mono content text\" tabindex=\"0\" role=\"group\" aria-label=\"Body, decoded\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -285,7 +285,7 @@ func decompressedBody(in *Opened, b *Body) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 25, " of the decompressed body.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 25, " of the decoded body.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -13,8 +13,8 @@ type decompressedJSON struct {
 	source copySource
 }
 
-// buildDecompressed lays out the first page of a compressed JSON body. It is nil for every other body. Further pages
-// are those of the bytes, since a page's offset refers to them.
+// buildDecompressed lays out the first page of a body that is compressed JSON or MessagePack. It is nil for every other
+// body. Further pages are those of the bytes, since a page's offset refers to them.
 func (in *Opened) buildDecompressed(o Options) *decompressedJSON {
 	if o.DecompressedJSON == nil || in.Inside == nil {
 		return nil

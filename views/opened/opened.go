@@ -54,7 +54,7 @@ type Options struct {
 	BodyHint string
 	// MoreBody shows 64 KiB of the body in place of 4 KiB.
 	MoreBody bool
-	// DecompressedJSON is the text of a compressed JSON body, or its beginning.
+	// DecompressedJSON is the text of a compressed JSON body, the JSON of a MessagePack body, or its beginning.
 	DecompressedJSON []byte
 	// ExportsWhole says that message.zip has all of a body of which the message has only a prefix.
 	ExportsWhole bool

@@ -34,7 +34,7 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 		c.Text = readableBody(shown, scratch)
 	}
 
-	if isMessagePack(shown, c.Text) {
+	if query.ReadsAsJSON(shown, c.Text) {
 		c.Text, from, to = l.messagePackCell(c.Text)
 	}
 
@@ -61,15 +61,6 @@ func readableBody(m archive.Message, scratch *query.Scratch) []byte {
 
 	decoded, _ := scratch.Body(m)
 	return decoded
-}
-
-func isMessagePack(m archive.Message, body []byte) bool {
-	if len(body) == 0 || body[0] < utf8.RuneSelf { // spares text bodies the lookup
-		return false
-	}
-
-	contentType, _, _ := m.Property(wire.FlagOf("content_type"))
-	return query.IsMessagePack(string(contentType), body)
 }
 
 // messagePackCell converts only what a row shows, unless it has to find the match of a search.

@@ -21,7 +21,7 @@ import (
 type Decoder struct {
 	unwrapper unwrapper
 	declared  declaration
-	texts     [MaxLayers + 1]Text
+	texts     [MaxLayers + 2]Text // of the layers, the content, and that as JSON
 	unescaped []byte
 	tokenizer
 
@@ -29,6 +29,9 @@ type Decoder struct {
 	undecompressed []byte
 	inflated       bytes.Buffer // what was unpacked only to recognize raw deflate
 	limited        bool
+
+	asJSON    []byte // the last body that was MessagePack
+	converted bool   // that is the last body
 }
 
 // tokenizer reads one JSON text.
@@ -59,10 +62,34 @@ func (d *Decoder) Decompress(b Stored) Text {
 }
 
 // Texts returns the texts of a body, valid until d is given another. The last is the content of all layers, as
-// UTF-8. Before it comes each text that was decoded as base64, which may be an id or a token that only looks like
-// it. opaque is set if the message declares an encoding that was not undone, or begins with the signature of one, so that
-// the texts say nothing about its content.
-func (d *Decoder) Texts(b Stored) (texts []Text, opaque bool) { return d.decode(b, true) }
+// UTF-8, or as JSON after a content that is MessagePack. Before them comes each text that was decoded as base64, which
+// may be an id or a token that only looks like it. opaque is set if the message declares an encoding that was not undone,
+// or begins with the signature of one, so that the texts say nothing about its content.
+func (d *Decoder) Texts(b Stored) (texts []Text, opaque bool) {
+	texts, opaque = d.decode(b, true)
+	if !opaque {
+		if converted, ok := d.AsJSON(texts[len(texts)-1]); ok {
+			texts = append(texts, converted)
+		}
+	}
+	return texts, opaque
+}
+
+// AsJSON converts the content of the last body, if that is MessagePack. The JSON of a damaged one is whole and ends early,
+// as damaged JSON does. It is valid until d is given another body.
+func (d *Decoder) AsJSON(content Text) (_ Text, ok bool) {
+	if d.converted = ReadsAsJSON(d.declared.contentType, content.Bytes); !d.converted {
+		return content, false
+	}
+
+	var limited bool
+	d.asJSON, limited = AppendMessagePack(d.asJSON[:0], content.Bytes, MaxUnpacked)
+	d.limited = d.limited || (limited && content.Whole)
+	return Text{d.asJSON, content.Whole && !limited}, true
+}
+
+// Converted reports whether the last of the last body's texts was made from MessagePack.
+func (d *Decoder) Converted() bool { return d.converted }
 
 // Limited reports whether the content of the last body is not whole only because of a limit: a part of the body is not
 // stored, or it has more inside than is unpacked.
@@ -79,6 +106,7 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 		*c = declaration{name, mediaType, declaredCharset(name, mediaType), declaredCodings(name, mediaType), isCompressedType(mediaType)}
 	}
 	texts = d.texts[:0]
+	d.converted = false
 	text, left := b.Text, d.declared.codings
 	undone := text // what the last layer held that accounts for a declared name
 	layers := d.unwrapper.unwrap(b.Bytes, left, throughBase64)

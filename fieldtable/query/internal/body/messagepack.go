@@ -2,9 +2,12 @@ package body
 
 import (
 	"encoding/hex"
+	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/tinylib/msgp/msgp"
@@ -35,25 +38,34 @@ func IsMessagePack(contentType string, b []byte) bool {
 	return err == nil && len(rest) == 0
 }
 
+// ReadsAsJSON reports whether a body's content is MessagePack that is shown and filtered as JSON. One that begins in
+// ASCII is text under a wrong content type, or else only a small number.
+func ReadsAsJSON[T string | []byte](contentType T, content []byte) bool {
+	return len(content) > 0 && content[0] >= utf8.RuneSelf && IsMessagePack(string(contentType), content)
+}
+
 // AppendMessagePack appends the first value of b as JSON, and stops at damage or once it has appended limit bytes.
-// Binary values become strings of hexadecimal digits. Keys keep their types, so the result may be invalid JSON.
+// What JSON lacks becomes a string: binary values in hexadecimal digits, times, NaN, and keys of other types.
+// limited reports whether it has stopped at a limit of size or depth.
 //
 // msgp's own converter has no limit, and fails on a key that is a number.
-func AppendMessagePack(dst, b []byte, limit int) []byte {
+func AppendMessagePack(dst, b []byte, limit int) (_ []byte, limited bool) {
 	w := messagePackWriter{json: dst, rest: b, end: len(dst) + limit}
 	w.value(0)
-	return w.json
+	return w.json, w.tooDeep || len(w.json) >= w.end
 }
 
 type messagePackWriter struct {
-	json []byte
-	rest []byte
-	end  int // of json
+	json    []byte
+	rest    []byte
+	end     int // of json
+	tooDeep bool
 }
 
 // value converts one value, and reports whether to go on.
 func (w *messagePackWriter) value(depth int) bool {
-	if len(w.json) >= w.end || depth > maxMessagePackDepth {
+	w.tooDeep = depth > maxMessagePackDepth
+	if len(w.json) >= w.end || w.tooDeep {
 		return false
 	}
 
@@ -68,11 +80,39 @@ func (w *messagePackWriter) value(depth int) bool {
 		return err == nil && w.container("[]", items, depth)
 	}
 
+	return w.leaf()
+}
+
+// leaf converts the next value without entering it.
+func (w *messagePackWriter) leaf() bool {
 	encoded := w.rest
-	if w.rest, err = msgp.Skip(encoded); err != nil {
+
+	var err error
+	if w.rest, err = msgp.Skip(encoded); err != nil || len(w.json) >= w.end {
 		return false
 	}
+
 	w.scalar(encoded[:len(encoded)-len(w.rest)])
+
+	// A text that was cut must not pass for the whole value.
+	if len(w.json) > w.end && w.json[len(w.json)-1] == '"' {
+		w.json = w.json[:len(w.json)-1]
+		return false
+	}
+	return true
+}
+
+// key writes a key as a string. Otherwise no field after it could be read.
+func (w *messagePackWriter) key() bool {
+	start := len(w.json)
+	if !w.leaf() {
+		return false
+	}
+
+	if w.json[start] != '"' {
+		w.json = append(slices.Insert(w.json, start, '"'), '"')
+	}
+	w.json = append(w.json, ':')
 	return true
 }
 
@@ -83,11 +123,8 @@ func (w *messagePackWriter) container(brackets string, items uint32, depth int) 
 			w.json = append(w.json, ',')
 		}
 
-		if brackets == "{}" {
-			if !w.value(depth + 1) {
-				return false
-			}
-			w.json = append(w.json, ':')
+		if brackets == "{}" && !w.key() {
+			return false
 		}
 		if !w.value(depth + 1) {
 			return false
@@ -115,10 +152,10 @@ func (w *messagePackWriter) scalar(encoded []byte) {
 		w.json = strconv.AppendUint(w.json, n, 10)
 	case msgp.Float32Type:
 		n, _, _ := msgp.ReadFloat32Bytes(encoded)
-		w.json = appendFloat(w.json, float64(n), 32)
+		w.float(float64(n), 32)
 	case msgp.Float64Type:
 		n, _, _ := msgp.ReadFloat64Bytes(encoded)
-		w.json = appendFloat(w.json, n, 64)
+		w.float(n, 64)
 	case msgp.BoolType:
 		truth, _, _ := msgp.ReadBoolBytes(encoded)
 		w.json = strconv.AppendBool(w.json, truth)
@@ -127,9 +164,17 @@ func (w *messagePackWriter) scalar(encoded []byte) {
 	default:
 		if at, _, err := msgp.ReadTimeUTCBytes(encoded); err == nil {
 			w.json = append(at.AppendFormat(append(w.json, '"'), time.RFC3339Nano), '"')
-		} else { // another extension
+		} else { // another extension, or a map or an array as a key
 			w.hex(encoded)
 		}
+	}
+}
+
+func (w *messagePackWriter) float(f float64, bits int) {
+	if math.IsNaN(f) || math.IsInf(f, 0) {
+		w.json = append(appendFloat(append(w.json, '"'), f, bits), '"')
+	} else {
+		w.json = appendFloat(w.json, f, bits)
 	}
 }
 

@@ -14,11 +14,11 @@ import (
 const TaskInBody = "$body.task IS NOT NULL AND $body.id IS NOT NULL AND ($body.args IS NOT NULL OR $body.kwargs IS NOT NULL)"
 
 // BodyDeadline returns the deadline of a task in version 1 of Celery's protocol, or nil. Such a task has no header of
-// its own, and its body is an object with its name, its id and its arguments. Only JSON is read.
+// its own, and its body is an object with its name, its id and its arguments. JSON and MessagePack are read.
 func BodyDeadline(m archive.Message, headers fieldtable.Table) *Deadline {
 	deadline := &Deadline{Framework: "Celery", BodyField: "expires"}
 	_, compressed := headers.Get("compression")
-	if !compressed && !bytes.Contains(m.Body(), []byte(`"expires"`)) { // which spares nearly every body its decoding
+	if !compressed && !bytes.Contains(m.Body(), []byte(deadline.BodyField)) { // which spares nearly every body its decoding
 		return nil
 	}
 
