@@ -224,6 +224,7 @@ if ($("#rows")) {
   import("./facets.js");
   import("./newtab.js");
   import("./standing.js");
+  import("./title.js");
 }
 if ($("#live")) import("./restart.js");
 if ($(".range [name=from]")) import("./timerange.js");

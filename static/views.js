@@ -2,6 +2,7 @@
 // looked at. Loaded where there are watches, and by the page of the views.
 import { $, $$, num, root, tell } from "./dom.js";
 import { eachList } from "./listevents.js";
+import { showWatches } from "./title.js";
 
 const link = $("#views");
 const list = $("#own"); // on the page of the views
@@ -59,7 +60,7 @@ export function save(form) {
   tell(`Saved as ${name}`);
 }
 
-/** Says in the tab's title and in the top bar how many matches are new. A hidden tab asks too. */
+/** Says in the top bar how many matches are new, and those of the user's own watches in the tab's title. A hidden tab asks too. */
 async function count() {
   if (root.dataset.ended || "lost" in root.dataset) return;
   let watches;
@@ -76,8 +77,6 @@ async function count() {
   // A number above the count is of an earlier run of the explorer.
   const news = watches.map(({ name, matches }) => [name, matches - (seen[name] <= matches ? seen[name] : 0)]).filter(([, n]) => n);
   const fresh = news.reduce((sum, [, n]) => sum + n, 0);
-  const title = document.title.replace(/\(\d[\d,]*\) /, "");
-  document.title = fresh ? `(${num(fresh)}) ${title}` : title;
   $("b", link)?.remove();
   // A built-in watch has no filter, and is above its rate with every match, which is news but no alarm.
   const own = watches.filter((one) => one.filter !== null);
@@ -89,6 +88,7 @@ async function count() {
   $("#more summary").title = fresh || above.length ? link.title : "";
   $("span", link)?.remove();
   const ofOwn = news.reduce((sum, [name, n]) => sum + (own.some((one) => one.name === name) ? n : 0), 0);
+  showWatches(ofOwn);
   $("#more summary span").dataset.news = above.length ? "watch over its rate" : ofOwn ? `${num(ofOwn)} new` : ""; // the link is in a menu
   $("#more summary").classList.toggle("above", link.matches(".above"));
   if (!fresh) return;

@@ -19,7 +19,7 @@ func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	browsertest.Axe(t, ctx, "the count of what is new")
 	do(t, ctx, "open", navigate(site+"/?q=tenant+%3D+acme&cols=tenant"), chromedp.WaitReady("#rows a"))
 	until(t, ctx, "the title counts what is new", `/^\([1-9][\d,]*\) demo · headerglass$/.test(document.title) &&
-		document.querySelector("#views b").textContent === document.title.match(/[\d,]+/)[0] &&
+		document.querySelector("#more [data-news]").dataset.news === document.title.match(/[\d,]+/)[0] + " new" &&
 		document.querySelector("#views span").textContent.includes("acme")`)
 	do(t, ctx, "look at the watches", browsertest.Click("#more summary"), browsertest.Click("#views"), chromedp.WaitVisible("#save input"))
 	until(t, ctx, "its matches, and the title without them", `document.title === "Views · demo · headerglass" &&
