@@ -22,6 +22,9 @@ func layoutOf(ctx context.Context, req *params.Request, frame listwidth.Frame, m
 		Filter: req.Query.Filter, Chosen: req.Query.Columns, DialectOf: req.DialectOf, Secret: req.LayoutSecret,
 		Page: pageOfColumns(ctx, req, frame),
 	}
+	if req.View.IsAllTraffic() {
+		list.Traffic = &preview.Traffic{Reached: req.View.Reached, SharedNames: req.View.TraceFields().Shared}
+	}
 	if req.Sort.Path != req.ClockPath() {
 		list.SortedBy = req.Sort.Path
 	}

@@ -183,6 +183,9 @@ func (s *Server) download(
 			return nil, err
 		}
 		seq = m.Seq()
+		if v.InAllTraffic(m) {
+			m = m.Unwrapped()
+		}
 		return octets(m)
 	}
 	b, err := find()

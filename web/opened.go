@@ -119,7 +119,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		NoNewerAlike: req.View.LacksAlike(m, false),
 
 		Document:   document,
-		Wrapper:    wrapperOf(m),
+		Wrapper:    wrapperOf(req.View, m),
 		Failure:    query.FailureOf(m, req.DialectOf(m)),
 		Violations: violations(m, req.DialectOf(m)),
 
@@ -161,12 +161,16 @@ func decompressedJSON(m archive.Message, document query.BodyDocument) []byte {
 }
 
 // wrapperOf returns the firehose's message around m, or nil.
-func wrapperOf(m archive.Message) *opened.Wrapper {
+func wrapperOf(v sources.View, m archive.Message) *opened.Wrapper {
 	if !m.Traced() {
 		return nil
 	}
 	encoded, _ := m.HeaderTable()
-	return &opened.Wrapper{RoutingKey: m.RoutingKey(), Headers: encoded, ContentHeader: m.Header().Payload()}
+	w := &opened.Wrapper{RoutingKey: m.RoutingKey(), Headers: encoded, ContentHeader: m.Header().Payload()}
+	if v.InAllTraffic(m) {
+		w.Reached = new(v.Reached(m))
+	}
+	return w
 }
 
 // violations are what is not as agreed in the headers of m.
@@ -197,7 +201,8 @@ func queueNames(v sources.View, m archive.Message) []archive.KeyCount {
 		return nil
 	}
 
-	return one.Names()
+	headers, _ := splitTrace(one.Names(), one.TraceFields())
+	return headers
 }
 
 // factsOf is everything that is kept of m. It counts as one full decode.

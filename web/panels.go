@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -120,10 +121,12 @@ func namesPanel(
 	ctx context.Context, sum summary, req params.Request, links address.Links,
 ) (listing.KeyList, error) {
 	listed := cmp.Or(sum.listed, &sum.Names)
-	names := named(listed.Keys, req.Find)
+	fields := req.View.TraceFields()
+	names, trace := splitTrace(named(listed.Keys, req.Find), fields)
 	_, single := req.View.Single()
 	l := listing.KeyList{
 		Keys:     names[:min(maxKeys, len(names))],
+		Trace:    trace,
 		Active:   make(map[string]bool),
 		Messages: listed.Matched,
 		Damaged:  sum.Names.Damaged,
@@ -143,7 +146,10 @@ func namesPanel(
 		}
 	}
 	if sum.listed != nil {
-		l.Matches = &sum.Names
+		matches := sum.Names
+		ofHeaders, ofTrace := splitTrace(matches.Keys, fields)
+		matches.Keys = slices.Concat(ofHeaders, ofTrace)
+		l.Matches = &matches
 	}
 	shares := len(sum.facets)
 	if sum.body != nil {

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -103,6 +104,7 @@ func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fie
 		r.Excerpts[i] = listing.Excerpt(c.Excerpt)
 		r.KeepsEnd[i] = column.KeepsEnd(c.Excerpt)
 		r.BodyLead = max(r.BodyLead, column.Lead(c.Excerpt))
+		r.Reached = cmp.Or(c.Reached, r.Reached)
 		if c.More != "" {
 			r.More = append(r.More, make([]string, i-len(r.More))...)
 			r.More = append(r.More, c.More)

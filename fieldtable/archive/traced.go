@@ -20,6 +20,24 @@ const TraceExchange = "amq.rabbitmq.trace"
 // the tracing plugin's log. Exports store it.
 const LoggedMark = "headerglass_logged"
 
+// TraceFields are the headers of a wrapper of a publication, those first that say more than the message itself.
+func TraceFields() []string {
+	return []string{"routed_queues", "user", "connection", "channel", "node", "vhost", "exchange_name", "routing_keys", "properties"}
+}
+
+// TraceFieldTag returns the type that RabbitMQ gives one of the TraceFields.
+func TraceFieldTag(name string) byte {
+	switch name {
+	case "channel":
+		return 'I'
+	case "routed_queues", "routing_keys":
+		return 'A'
+	case "properties":
+		return 'F'
+	}
+	return 'S'
+}
+
 // Traced reports whether m is a wrapper of RabbitMQ's firehose.
 func (m *Message) Traced() bool { return m.rec != nil && m.rec[recFlags]&recordTraced != 0 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/views/address"
@@ -108,6 +109,8 @@ type Row struct {
 	Moments     []time.Time  // the times that cells say, zero where they say none; nil: none does
 	New         bool         // arrived while the page was open: fades in
 	Gaps        []source.Gap // between this message and the one below it, newest first
+	// Reached is who got it. It is nil unless the list has that column.
+	Reached *routereport.Reached
 	// CheckboxValue names the message to an action. It is empty if no action can take the message.
 	CheckboxValue string
 	// Step is what led to this message from the one above it in a story; nil: there is none.

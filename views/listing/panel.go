@@ -25,6 +25,8 @@ type KeyList struct {
 	InPart   bool            // the time limit ended the count
 	More     int             // names left out of Keys
 	Find     string          // what the names listed hold; "": all are listed
+	// Trace has the fields that the firehose adds. It is nil unless the list is all traffic.
+	Trace []archive.KeyCount
 	// Found are the nested and body fields whose names hold Find. No open table lists them again.
 	Found query.FoundFields
 	// Values says that the properties' values can be asked for.
@@ -73,9 +75,18 @@ func (k KeyList) properties() []offeredProperty {
 
 // lists reports whether the panel has a line for an operand; "" needs none.
 func (k KeyList) lists(operand string) bool {
+	isNamed := func(c archive.KeyCount) bool { return query.Name([]byte(c.Key)) == operand }
 	return operand == "" || k.Found.Has(operand) ||
 		slices.ContainsFunc(k.properties(), func(p offeredProperty) bool { return p.operand == operand }) ||
-		slices.ContainsFunc(k.Keys, func(c archive.KeyCount) bool { return query.Name([]byte(c.Key)) == operand })
+		slices.ContainsFunc(k.Keys, isNamed) || slices.ContainsFunc(k.Trace, isNamed)
+}
+
+// traceKeys leaves out the fields that only repeat the message or the page, unless the user has asked for them.
+func (k KeyList) traceKeys(to nameLinks) []archive.KeyCount {
+	return slices.DeleteFunc(slices.Clone(k.Trace), func(c archive.KeyCount) bool {
+		repeats := slices.Contains([]string{"vhost", "exchange_name", "routing_keys", "properties"}, c.Key)
+		return repeats && k.Find == "" && !k.Active[c.Key] && !to.isOpen(query.Name([]byte(c.Key)))
+	})
 }
 
 // keyCondition is the filter "has this header", whose name is given as a filter has it.

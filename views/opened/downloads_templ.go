@@ -37,7 +37,7 @@ func downloads(in *Opened) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		if in.Headers.Set || in.Wrapper != nil {
+		if in.Headers.Set || in.Wrapper.isDownloaded() {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 2, "<a class=\"button\" id=\"download\" download href=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -68,7 +68,7 @@ func downloads(in *Opened) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if in.Wrapper != nil {
+			if in.Wrapper.isDownloaded() {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 5, " data-wrapper")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
@@ -478,8 +478,10 @@ func (in *Opened) bodyFile() (url, name string) {
 
 func (in *Opened) rawWords() string {
 	switch {
-	case in.Wrapper != nil:
+	case in.Wrapper.isDownloaded():
 		return "Raw: the firehose's wrapper, as delivered"
+	case in.Wrapper != nil:
+		return "Rebuilt from the firehose's wrapper, which message.zip has"
 	case len(in.Message.Removed) > 0, in.Message.BodyEdited:
 		return "Raw, as delivered except for redacted values"
 	}

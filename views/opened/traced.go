@@ -2,12 +2,22 @@ package opened
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
+	"github.com/headerglass/headerglass/views/kit"
 )
 
 // Wrapper is a message of RabbitMQ's firehose.
-type Wrapper struct{ RoutingKey, Headers, ContentHeader []byte }
+type Wrapper struct {
+	RoutingKey, Headers, ContentHeader []byte
+	// Reached is nil unless the message is of all traffic. There, only an export has the wrapper's bytes.
+	Reached *routereport.Reached
+}
+
+// isDownloaded reports whether headers.bin and content-header.bin are those of a wrapper. w may be nil.
+func (w *Wrapper) isDownloaded() bool { return w != nil && w.Reached == nil }
 
 func (w *Wrapper) title() string {
 	if bytes.HasPrefix(w.RoutingKey, []byte("deliver.")) {
@@ -25,7 +35,10 @@ func (w *Wrapper) facts() (list [][2]string) {
 	for _, fact := range [...][2]string{
 		{"User", "user"}, {w.routeLabel(), "routed_queues"}, {"Connection", "connection"}, {"Channel", "channel"}, {"Node", "node"},
 	} {
-		if v, ok := table.Get(fact[1]); ok {
+		switch v, ok := table.Get(fact[1]); {
+		case fact[1] == "routed_queues" && w.Reached != nil:
+			list = append(list, [2]string{"Reached", cmp.Or(kit.ReachedInFull(*w.Reached), "unknown")})
+		case ok:
 			list = append(list, [2]string{fact[0], factText(v)})
 		}
 	}
@@ -63,7 +76,7 @@ func factText(v fieldtable.Value) string {
 
 // contentHeaderBytes is the size of the content header that can be downloaded.
 func (in *Opened) contentHeaderBytes() int {
-	if in.Wrapper != nil {
+	if in.Wrapper.isDownloaded() {
 		return len(in.Wrapper.ContentHeader)
 	}
 	return len(in.Message.ContentHeader)

@@ -22,6 +22,8 @@ type propertyScan struct {
 	mu      sync.Mutex
 	scanned uint64                   // guarded by mu; the newest message that was read
 	lastSet [propertyFlagBits]uint64 // guarded by mu; by flag, the newest message that has it
+	// lastLikeTrace is guarded by mu. It has the newest message with an own header of each name of archive.TraceFields.
+	lastLikeTrace map[string]uint64
 }
 
 // PropertiesIn returns the names of the AMQP properties that stored messages have, sorted and without "headers".
@@ -29,7 +31,7 @@ type propertyScan struct {
 func PropertiesIn(v View) []string {
 	var flags uint16
 	for i, snap := range v.snaps {
-		flags |= v.alone(i).names.properties.flags(snap)
+		flags |= v.alone(i).names.properties.flags(snap, v.members[i].isAllTraffic())
 	}
 
 	names := slices.DeleteFunc(slices.Clone(wire.PropertyNames()), func(name string) bool {
@@ -39,11 +41,11 @@ func PropertiesIn(v View) []string {
 	return names
 }
 
-func (p *propertyScan) flags(snap archive.Snapshot) (flags uint16) {
+func (p *propertyScan) flags(snap archive.Snapshot, allTraffic bool) (flags uint16) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	p.readArrivals(snap)
+	p.readArrivals(snap, allTraffic)
 	for bit, seq := range p.lastSet {
 		if seq > 0 && seq >= snap.First() {
 			flags |= 1 << bit
@@ -52,7 +54,7 @@ func (p *propertyScan) flags(snap archive.Snapshot) (flags uint16) {
 	return flags
 }
 
-func (p *propertyScan) readArrivals(snap archive.Snapshot) {
+func (p *propertyScan) readArrivals(snap archive.Snapshot, allTraffic bool) {
 	after := p.scanned
 	p.scanned = max(after, snap.Last())
 
@@ -72,7 +74,11 @@ func (p *propertyScan) readArrivals(snap archive.Snapshot) {
 			}
 
 			read++
-			if unseen := m.Unwrapped().Header().Flags() &^ seen; unseen != 0 {
+			original := m.Unwrapped()
+			if allTraffic {
+				p.noteLikeTrace(original)
+			}
+			if unseen := original.Header().Flags() &^ seen; unseen != 0 {
 				seen |= unseen
 				p.note(unseen, m.Seq())
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/printable"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 )
 
 const (
@@ -32,6 +33,8 @@ type Cell struct {
 	Excerpt Excerpt
 	// More counts the values under a [*] that the excerpt leaves out, as in "+2".
 	More string
+	// Reached is set in the column of that name.
+	Reached *routereport.Reached
 }
 
 // Cell reads one value of m, and skips the others.
@@ -54,8 +57,11 @@ func (l *Layout) cell(column *Column, m archive.Message, scratch *query.Scratch,
 		return l.matchCell(column, m, scratch)
 	case checksumPath:
 		return checksumCell(m)
+	case reachedPath:
+		return l.reachedCell(m)
 	}
 
+	m = l.shownIn(column, m)
 	c, from, to := l.highlighter.Cell(column.Operand, m, l.request.DialectOf(m), scratch)
 	if c.Removed {
 		c.Text = nil

@@ -42,6 +42,7 @@ func Choose(r Request, messages []archive.Message) *Layout {
 	l.addFilterKeys(s)
 	l.addSearchResult(s)
 	l.addChosen()
+	l.addRoute()
 
 	onlyConstants := false
 	if len(r.Chosen) == 0 {
@@ -195,7 +196,7 @@ func rankBeside(shown []*field, f *field) int {
 }
 
 func (c *Column) findSharedParts(s *sample) {
-	if c.Path == bodyPath {
+	if c.Path == bodyPath || c.Path == reachedPath {
 		return
 	}
 
@@ -223,7 +224,7 @@ func (l *Layout) numberRanks(s *sample, body bodySummary) {
 		if c.Path == bodyPath {
 			return body.varies || body.matched
 		}
-		return c.Path == matchPath || l.ChosenIndex(c.Path) >= 0 || s.read(c.Path).varies()
+		return c.Path == matchPath || l.isRouteColumn(c.Path) || l.ChosenIndex(c.Path) >= 0 || s.read(c.Path).varies()
 	}
 	for place := range min(narrowColumns, len(byRank)) {
 		if i := slices.IndexFunc(byRank[place:], tellsApart); i > 0 {

@@ -68,7 +68,8 @@ func (l *Layout) filterKeys() []string {
 // suitsFilter reports whether the columns are worth keeping. Those of the one message that had an id would not suit
 // the whole queue, and a search for a text may find messages of any kind.
 func (l *Layout) suitsFilter(keys []string) bool {
-	if len(l.Columns) == 0 || l.searchDigest != l.digestSearches() {
+	lacksRoute := l.request.Traffic != nil && !l.has(reachedPath)
+	if len(l.Columns) == 0 || lacksRoute || l.searchDigest != l.digestSearches() {
 		return false
 	}
 	return !slices.ContainsFunc(l.Columns, func(c Column) bool {
@@ -130,7 +131,7 @@ func (l *Layout) dropUnchosen() bool {
 // dropUnfiltered removes the columns that only an earlier filter needed.
 func (l *Layout) dropUnfiltered(keys []string) {
 	l.Columns = slices.DeleteFunc(l.Columns, func(c Column) bool {
-		isForFilter := c.origin == fromLaterFilter || (c.Filtered && len(l.request.Chosen) > 0)
+		isForFilter := c.origin == fromLaterFilter || (c.Filtered && len(l.request.Chosen) > 0 && !l.isRouteColumn(c.Path))
 		return isForFilter && !slices.Contains(keys, c.Path) && c.Path != l.request.SortedBy && l.ChosenIndex(c.Path) < 0
 	})
 

@@ -86,7 +86,7 @@ func (l *Layout) measure(s *sample, c *Column, messages []archive.Message, reser
 	if l.ChosenIndex(c.Path) >= 0 {
 		limit = listwidth.MaxSteps
 	}
-	c.leastWidth = max(c.leastWidth, e.steps(e.longestShort, listwidth.MaxSteps))
+	c.leastWidth = max(c.leastWidth, e.steps(e.longestShort, listwidth.MaxSteps), l.leastRouteSteps(c.Path))
 	needed = max(e.steps(e.longest, limit), min(l.request.Page.HeadingSteps(c.Path), limit), c.leastWidth)
 
 	if c.Width == 0 {

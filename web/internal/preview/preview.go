@@ -32,6 +32,8 @@ type Request struct {
 	Secret string
 	// Page is nil unless the list is in a browser.
 	Page *Page
+	// Traffic is nil unless the list is all traffic.
+	Traffic *Traffic
 }
 
 // Column is one column of a list.
@@ -118,6 +120,10 @@ func (l *Layout) add(c Column) {
 		l.types = typeColumns()
 	} else if c.Path == checksumPath {
 		c.Required = true
+	} else if c.Path == reachedPath {
+		if l.request.Traffic == nil {
+			return
+		}
 	} else if c.Path != matchPath {
 		operand, err := query.CompileOperand(c.Path)
 		if err != nil {

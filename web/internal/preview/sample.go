@@ -54,9 +54,9 @@ func (s *sample) readAll(paths ...string) {
 		}
 
 		s.fields[path] = &field{path: path, name: path, size: len(s.messages)}
-		if path == matchPath {
+		if path == matchPath || (path == reachedPath && s.layout.isRouteColumn(path)) {
 			for i, m := range s.messages {
-				s.fields[path].add(i, s.layout.matchCell(&Column{}, m, &s.scratch).Text)
+				s.fields[path].add(i, s.layout.Cell(&Column{Path: path}, m, &s.scratch).Text)
 			}
 		} else if operand, err := query.CompileOperand(path); err == nil {
 			fields = append(fields, s.fields[path])
@@ -93,7 +93,7 @@ func (s *sample) candidates() []*field {
 		return nil
 	}
 
-	paths := []string{"$type", routingKeyPath, "$exchange", "$app_id", "$priority", "$user_id", "$message_id"}
+	paths := []string{"$type", routingKeyPath, exchangePath, "$app_id", "$priority", "$user_id", "$message_id"}
 	failurePaths := []string{failureReasonPath, failureMessagePath, "$failure.queue", "$failure.attempts"}
 	s.readAll(failurePaths...)
 	if s.read(failureReasonPath).exists {

@@ -1,0 +1,149 @@
+package web
+
+import (
+	"bytes"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
+)
+
+func traceOf(exchange, key string, routed []string, headers ...string) message {
+	return message{exchange: archive.TraceExchange, key: "publish." + exchange, headers: encode.Table(func(e *encode.Encoder) {
+		e.Int32("channel", 7)
+		e.Str("exchange_name", exchange)
+		e.Nested("properties", func(e *encode.Encoder) {
+			e.Value("headers", 'F', table(headers...))
+		})
+		e.Array("routed_queues", func(e *encode.Encoder) {
+			for _, queue := range routed {
+				e.Str("", queue)
+			}
+		})
+		e.Array("routing_keys", func(e *encode.Encoder) { e.Str("", key) })
+		e.Str("user", "checkout")
+	})}
+}
+
+// withTraffic has three traces and a copy. Without all, it is a source that names the firehose's exchange.
+func withTraffic(t *testing.T, all bool, redact string) *fixture {
+	t.Helper()
+	timeline := new(routing.Timeline)
+	timeline.Record(routing.New(routing.Facts{
+		Exchanges: []routing.Exchange{{Name: "events", Type: routing.Fanout, Alternates: []routing.Name{{}}}},
+		Queues:    []routing.Queue{{Name: "audit"}, {Name: "amq.gen-ours", Copy: true}},
+		Bindings:  []routing.Binding{{Source: "events", Destination: "audit"}},
+	}), noon)
+
+	status := source.Status{State: source.Consuming, Mode: source.Copy}
+	if all {
+		status.AllTraffic = &source.AllTraffic{}
+	}
+	f := newFixture(t, func(c *Config, a *archive.Config) {
+		c.Sources[0].Timeline = timeline
+		c.Sources[0].Status = func() source.Status { return status }
+		if redact != "" {
+			var err error
+			a.Redact, err = archive.ParseRedaction(redact)
+			noError(t, err)
+		}
+	})
+
+	f.add(traceOf("events", "order.paid", []string{"<b>billing", "amq.gen-ours"}, "channel", "web", "token", "s3cret"))
+	f.add(traceOf("notify", "sms", nil, "tenant", "acme"))
+	f.add(traceOf("", "amq.rabbitmq.reply-to.g1", []string{"amq.rabbitmq.reply-to.g1"}))
+	f.add(message{exchange: "events", key: "stock.low", headers: table("channel", "app")})
+	return f
+}
+
+// firstCells returns the text of so many columns of each row.
+func (r *response) firstCells(n int) (rows []string) {
+	for row := range r.html().Descendants() {
+		if _, isRow := attr(row, "data-seq"); !isRow || row.Data != "tr" {
+			continue
+		}
+
+		var cells []string
+		for cell := range row.ChildNodes() {
+			if cell.Data == "td" && len(cells) < n {
+				cells = append(cells, strings.TrimSpace(text(cell)))
+			}
+		}
+		rows = append(rows, strings.Join(cells, "|"))
+	}
+	return rows
+}
+
+func TestAllTrafficSaysWhatEachMessageReached(t *testing.T) {
+	want := []string{
+		"events|stock.low|audit|app",
+		"(default)|amq.rabbitmq.reply-to.g1|the caller|",
+		"notify|sms|no queue|",
+		"events|order.paid|<b>billing|web",
+	}
+	if got := withTraffic(t, true, "").get("/?cols=channel").want(http.StatusOK).firstCells(4); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	if page := withTraffic(t, false, "").get("/?view=list"); bytes.Contains(page.body, []byte("Reached")) {
+		t.Error("a source that names the firehose's exchange has the column Reached")
+	}
+}
+
+func TestTheTraceStandsApartInTheSidebar(t *testing.T) {
+	f := withTraffic(t, true, "")
+	var got []string
+	for n := range f.sidebarOf("/").Descendants() {
+		if name, listed := attr(n, "data-name"); listed && !strings.HasPrefix(name, "$") {
+			got = append(got, name)
+		} else if n.Data == "h2" {
+			got = append(got, strings.TrimSpace(text(n))+":")
+		}
+	}
+	want := []string{"Headers:", "channel", "tenant", "token", "Properties:", "Trace:", "routed_queues", "user", "Body:"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	f.wantValues("/?facet=channel", "channel = 'app' 1", "channel = 'web' 1")
+	for filter, rows := range map[string]int{"user = checkout": 3, "channel = 7": 2, "routed_queues[*] = '<b>billing'": 1} {
+		if got := f.get("/?q=" + url.QueryEscape(filter)).rows(); len(got) != rows {
+			t.Errorf("%s: got the rows %q, want %d", filter, got, rows)
+		}
+	}
+}
+
+func TestOnlyAllTrafficDownloadsTheApplicationsHeaders(t *testing.T) {
+	all := withTraffic(t, true, "")
+	if got := all.get("/m/2/headers.bin").want(http.StatusOK).body; !bytes.Equal(got, table("tenant", "acme")) {
+		t.Errorf("all traffic: got %q, want the application's table", got)
+	}
+	all.get("/m/2?tab=code&full=1").wantText("acme", "Reached", "no queue").wantUnnamed("exchange_name")
+
+	named := withTraffic(t, false, "")
+	if got := named.get("/m/2/headers.bin").body; !bytes.Equal(got, traceOf("notify", "sms", nil, "tenant", "acme").headers) {
+		t.Errorf("the firehose's exchange: got %q, want the wrapper's table", got)
+	}
+	if !bytes.Equal(all.get("/m/2/message.zip").want(http.StatusOK).body, named.get("/m/2/message.zip").body) {
+		t.Error("the export of all traffic differs from that of the firehose's exchange")
+	}
+}
+
+func TestAllTrafficKeepsRedactedValuesOut(t *testing.T) {
+	f := withTraffic(t, true, "token,routed_queues")
+	for _, path := range []string{"/?cols=token", "/?facet=token", "/m/1", "/m/1?tab=code", "/m/1/headers.bin", "/m/1/content-header.bin"} {
+		if body := string(f.get(path).want(http.StatusOK).body); strings.Contains(body, "s3cret") || strings.Contains(body, "billing") {
+			t.Errorf("%s has a redacted value", path)
+		}
+	}
+
+	if got := f.get("/?view=list").firstCells(3)[3]; got != "events|order.paid|" {
+		t.Errorf("with its queues redacted: got %q, want a blank cell", got)
+	}
+}
