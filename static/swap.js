@@ -19,7 +19,7 @@ function shapeOf(page) {
   const list = new URL(feed.page, location.href);
   const scripts = $$("script", page).map((script) => script.getAttribute("src"));
   const { reload, heartbeat } = page.documentElement.dataset;
-  return JSON.stringify([feed.run, list.pathname, list.searchParams.get("cause"), scripts, reload, heartbeat]);
+  return JSON.stringify([feed.run, list.pathname, list.searchParams.get("cause"), list.searchParams.has("steps"), scripts, reload, heartbeat]);
 }
 
 /** @param {Document} page */

@@ -22,6 +22,7 @@ import (
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/conversation"
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/pasted"
@@ -139,6 +140,7 @@ func (s *Server) statusTable() []struct {
 		{errBodyRedacted, http.StatusConflict, "This body was removed by redaction, so it cannot be downloaded."},
 		{errHeaderPrefix, http.StatusConflict,
 			"Only a prefix of this content header was stored, so it cannot be downloaded as delivered."},
+		{conversation.ErrNoID, http.StatusNotFound, "This message has no trace id, message id or correlation id to follow."},
 		{params.ErrNoPage, http.StatusNotFound, "There is no such page."},
 		{errFormMethod, http.StatusMethodNotAllowed, "This page takes a form: use GET, HEAD or POST."},
 		{errMethod, http.StatusMethodNotAllowed, "The explorer only reads: use GET or HEAD."},

@@ -96,26 +96,35 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 		err := showFilterError(ctx, &p, req)
 		return p, err
 	}
-	p.List.Checkboxes = s.mayAct(r)
-	page := fitting{
-		view: req.View, gaps: p.Broker.Gaps, links: p.Links, frame: p.ListFrame(),
-		list: listing.List{Selected: p.List.Selected, Sourced: req.Together, Checkboxes: p.List.Checkboxes},
-	}
+
+	var err error
 	if req.Steps {
-		page.steps = s.steps(&req)
+		err = s.showConversation(ctx, &p, &req)
+	} else {
+		p.List.Checkboxes = s.mayAct(r)
+		err = s.showMatches(ctx, &p, req, selected)
 	}
-	w, err := page.findWindow(ctx, &req, selected)
-	if err != nil {
-		return p, err
-	}
-	p.Links.State.Before = cmp.Or(req.SortedPage, req.Before)
-	s.showWindow(ctx, &p, &req, &w)
-	err = s.showSummary(ctx, &p, req, w.found)
+
 	p.Broker = req.View.StatusAfterScan(p.Broker)
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = s.exportForms(&p.List, req.View.SureBodyLimit()), s.cfg.ExportLimit
 	}
 	return p, err
+}
+
+// showMatches fills in the ordinary list, with its chart and its sidebar.
+func (s *Server) showMatches(ctx context.Context, p *listing.Page, req params.Request, selected archive.Message) error {
+	page := fitting{
+		view: req.View, gaps: p.Broker.Gaps, links: p.Links, frame: p.ListFrame(),
+		list: listing.List{Selected: p.List.Selected, Sourced: req.Together, Checkboxes: p.List.Checkboxes},
+	}
+	w, err := page.findWindow(ctx, &req, selected)
+	if err != nil {
+		return err
+	}
+	p.Links.State.Before = cmp.Or(req.SortedPage, req.Before)
+	s.showWindow(ctx, p, &req, &w)
+	return s.showSummary(ctx, p, req, w.found)
 }
 
 // showFilterError fills in the page of a filter that does not compile.
@@ -152,8 +161,6 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 		s.setSortedCursors(ctx, l, req, w)
 	}
 	switch {
-	case req.Steps:
-		l.Steps = params.MaxSteps
 	case l.Incomplete && req.Query.Order != nil:
 		l.Search = &listing.Search{Onward: withLayout(p.Links.Onward(req.SortedPage, 0), req)}
 	case l.Incomplete && l.Older != "" && !l.Cut && !req.Query.Ascending:

@@ -25,6 +25,7 @@ import (
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/contract"
 	"github.com/headerglass/headerglass/web/internal/acting"
+	"github.com/headerglass/headerglass/web/internal/conversation"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
@@ -127,6 +128,10 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	})
 
 	o.Time = clockTime(m, &req, new(query.Scratch))
+
+	if conversation.HasID(m, req.DialectOf(m)) {
+		o.FollowURL = p.Links.FollowFrom(shown.Key(), "")
+	}
 
 	o.MayBeAnother = asked.MayBeAnother(m)
 	o.HasRoute = loadRouting != nil
@@ -292,7 +297,7 @@ func neighbours(
 ) (older, newer address.Key) {
 	v := req.View
 	for i, r := range rows {
-		if r.Seq != m.Seq() || r.Source != v.Key(m).Source {
+		if req.Steps || r.Seq != m.Seq() || r.Source != v.Key(m).Source {
 			continue
 		}
 		if i > 0 {

@@ -39,7 +39,7 @@ func (f fitting) findWindow(ctx context.Context, req *params.Request, selected a
 		req.Before = req.CursorBelow(req.Query.Under).Beside(params.Key(req.View, selected))
 		f.links.State.Before = req.Before // or closing a message would leave these rows under the URL of the newest
 		return f.fetch(ctx, req)
-	case req.Query.Ascending && !req.Steps && len(w.found.Messages) < req.Query.Limit && !w.cut():
+	case req.Query.Ascending && len(w.found.Messages) < req.Query.Limit && !w.cut():
 		req.DropAfter()
 		return f.fetch(ctx, req)
 	}
@@ -71,14 +71,6 @@ func (w *listWindow) setCursors(l *listing.List, req *params.Request) {
 		if start = req.Query.Under; start == nil {
 			start = v.End()
 		}
-	}
-	if req.Steps {
-		if (w.found.Next != nil || w.cut()) && len(w.shown) > 0 {
-			// The next page begins with the last one of this page, so that no step is left out.
-			passed := w.shown[:max(len(w.shown)-1, 1)]
-			l.Later = req.CursorAbove(v.Highest(passed, start)).Beside(params.Key(v, passed[len(passed)-1]))
-		}
-		return
 	}
 	if len(w.shown) > 0 && req.Query.Order == nil && (w.cut() || req.Query.Ascending) {
 		if older := v.Lowest(w.shown, start); v.Reaches(older) {
@@ -117,8 +109,6 @@ type fitting struct {
 	links address.Links
 	frame listwidth.Frame
 	list  listing.List // what it says about its rows
-	// steps tells a story of its messages, the oldest first; nil: they are in the usual order.
-	steps func([]archive.Message, []listing.Row)
 }
 
 // fit is as many of the messages found, newest first, as a page has room for: those next to its
@@ -127,16 +117,6 @@ func (f fitting) fit(
 	ctx context.Context, ms []archive.Message, req params.Request, layout *preview.Layout,
 ) ([]archive.Message, []listing.Row, error) {
 	l := f.list
-	if f.steps != nil {
-		ms = slices.Clone(ms)
-		slices.Reverse(ms)
-		l.Rows = rows(f.view, ms, req, layout, nil)
-		l.Columns = columnsOfRows(layout, &req, l.Rows)
-		acting.FillCheckboxes(f.view, ms, &l)
-		f.steps(ms, l.Rows)
-		err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
-		return ms[:len(l.Rows)], l.Rows, err
-	}
 	l.Rows = rows(f.view, ms, req, layout, f.gaps)
 	l.Columns = columnsOfRows(layout, &req, l.Rows)
 	acting.FillCheckboxes(f.view, ms, &l)

@@ -153,6 +153,7 @@ func (s *Server) routes() []route {
 		{path: address.PathHelpPage, role: viewer,
 			answers: "A page of the manual",
 			get:     s.serveHelp, work: 1 << 20},
+		{path: address.PathFollow, role: viewer, scoped: true, get: s.serveFollow, work: 8 << 20, long: true},
 		{path: address.PathSummary, role: viewer, scoped: true, get: s.serveSummary, work: 1 << 20, long: true},
 		{path: address.PathHeartbeat, role: viewer, scoped: true, get: s.serveHeartbeat},
 		{path: address.PathExportBodies, role: viewer, scoped: true, get: s.exporting(s.serveExportBodies), on: address.OnExport, work: 1 << 20, long: true},

@@ -102,32 +102,20 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	until(t, ctx, "the scripts are there again", `document.readyState === "complete"`)
 	do(t, ctx, "paste the id, and Enter", browsertest.Click("#q"), browsertest.SendKeys("#q", customer+kb.Enter))
 	until(t, ctx, "the plain list", `document.querySelector("#steps") !== null && document.readyState === "complete" &&
-		document.querySelector("#rows tr.step") === null`)
+		document.querySelector("#conversation") === null`)
 	do(t, ctx, "ask for the steps", browsertest.Click("#steps"))
 	until(t, ctx, "the page of the story", `new URL(location).searchParams.get("steps") === "1" &&
-		document.querySelector("#rows tr.step") !== null && document.readyState !== "loading"`)
-	rows := eval[[]string](t, ctx, `[...document.querySelectorAll("#rows tr[data-seq]")].map(
-		(r) => r.dataset.seq.split(":")[0])`)
-	if !slices.Equal(rows, sources) {
-		t.Errorf("the story goes through %v, and not %v", rows, sources)
-	}
-	steps := eval[[]string](t, ctx, `[...document.querySelectorAll("#rows tr.step")].filter(
-		(r) => r.checkVisibility() && r.offsetHeight > 10).map((r) => r.innerText)`)
-	all := strings.Join(steps, "\n")
-	// without the letters of the types
-	plain := strings.Join(strings.Fields(strings.NewReplacer(" A ", " ", " S ", " ").Replace(all)), " ")
-	for _, want := range []string{
-		"added x-death", "x-first-death-queue", "changed x-death", "x-last-death-reason", "rejected → expired",
-		"added x-exception-message", "s · compare",
-	} {
-		if !strings.Contains(plain, want) {
-			t.Errorf("no step says %q: %s", want, all)
+		document.querySelector("#conversation") !== null && document.readyState !== "loading"`)
+	told := strings.Join(strings.Fields(eval[string](t, ctx, `document.querySelector("#rows").innerText`)), " ")
+	for _, want := range append(sources, "added x-death", "x-first-death-queue", "x-death changed", "x-exception-message") {
+		if !strings.Contains(told, want) {
+			t.Errorf("no row says %q: %s", want, told)
 		}
 	}
-	if n := strings.Count(all, "compare"); n != len(rows)-1 {
-		t.Errorf("%d steps between %d messages", n, len(rows))
+	if rows, compared := eval[int](t, ctx, `document.querySelectorAll("#rows tr").length`), strings.Count(told, "compare"); compared != rows-1 {
+		t.Errorf("%d of %d appearances are compared with the one before: %s", compared, rows, told)
 	}
-	do(t, ctx, "compare two of them", browsertest.Click(`#rows tr.step a`))
+	do(t, ctx, "compare two of them", browsertest.Click(`#rows .turn-notes a`))
 	until(t, ctx, "the whole comparison", `location.pathname === "/diff" &&
 		new URL(location).searchParams.getAll("m").length === 2`)
 
@@ -137,6 +125,6 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	do(t, ctx, "a dead letter", navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .properties .props`))
 	do(t, ctx, "follow its message id", browsertest.Click(`.props tr[data-path="$message_id"] a.follow`))
 	until(t, ctx, "its story", `location.pathname === "/" &&
-		document.querySelector("#rows tr.step + tr[data-seq='orders.dlq:`+seq+`']") !== null`)
+		document.querySelector(".conversation #rows tr + tr[data-seq='orders.dlq:`+seq+`']") !== null`)
 	complaints.Check(t)
 }

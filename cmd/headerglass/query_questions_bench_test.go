@@ -195,20 +195,12 @@ func askHeaderglass(tb testing.TB, program, stored, path string) (first, later f
 // fillDemoHistory writes n messages of the demo, a millisecond apart, and waits for their index. Unless lines is
 // empty, their headers go to that file as text.
 func fillDemoHistory(b *testing.B, dir, lines string, n int) []question {
-	h, err := history.Open(dir, history.Config{Index: true})
-	noError(b, err)
-	a := archive.New(archive.Config{MaxBytes: 256 << 20, Shelf: h})
-	_, err = h.Load(a, 0)
-	noError(b, err)
 	file, err := os.Create(filepath.Clean(cmp.Or(lines, os.DevNull)))
 	noError(b, err)
 	text := bufio.NewWriter(file)
 	demo := traffic.New(1)
-	begin := time.Now().Add(-time.Duration(n) * time.Millisecond)
 	var id, rare string
-	seed := maphash.MakeSeed()
-	var batch []*history.Record
-	for i := range n {
+	fillIndexedHistory(b, dir, n, func(i int, received time.Time) demoserver.Message {
 		m := demo.Next()
 		if own, _ := wire.ViewContentHeader(m.Header).Property("message_id"); len(own.Raw) == 36 && i <= n/3 {
 			id = string(own.Raw)
@@ -219,7 +211,28 @@ func fillDemoHistory(b *testing.B, dir, lines string, n int) []question {
 				rare = value
 			}
 		}
+		if lines != "" {
+			noError(b, json.NewEncoder(text).Encode(asText(m, received)))
+		}
+		return m
+	})
+	noError(b, errors.Join(text.Flush(), file.Close()))
+	return questionsAbout(id, rare)
+}
+
+// fillIndexedHistory writes n messages, a millisecond apart, and waits for their index.
+func fillIndexedHistory(b *testing.B, dir string, n int, next func(i int, received time.Time) demoserver.Message) {
+	h, err := history.Open(dir, history.Config{Index: true})
+	noError(b, err)
+	a := archive.New(archive.Config{MaxBytes: 256 << 20, Shelf: h})
+	_, err = h.Load(a, 0)
+	noError(b, err)
+	begin := time.Now().Add(-time.Duration(n) * time.Millisecond)
+	seed := maphash.MakeSeed()
+	var batch []*history.Record
+	for i := range n {
 		received := begin.Add(time.Duration(i) * time.Millisecond)
+		m := next(i, received)
 		r := h.NewRecord(&wire.Delivery{
 			ConsumerTag: []byte("headerglass-benchmark"), DeliveryTag: uint64(i + 1), // #nosec G115 -- not negative
 			Exchange: []byte(m.Exchange), RoutingKey: []byte(m.RoutingKey), Header: m.Header, BodySize: uint64(len(m.Body)),
@@ -233,9 +246,6 @@ func fillDemoHistory(b *testing.B, dir, lines string, n int) []question {
 			}
 			batch = batch[:0]
 		}
-		if lines != "" {
-			noError(b, json.NewEncoder(text).Encode(asText(m, received)))
-		}
 	}
 	start := time.Now()
 	for a.Unshelved() > 0 || h.Stats().Unindexed > 0 {
@@ -243,8 +253,7 @@ func fillDemoHistory(b *testing.B, dir, lines string, n int) []question {
 	}
 	b.ReportMetric(time.Since(start).Seconds(), "indexing-s")
 	b.ReportMetric(float64(h.Stats().Bytes)/float64(n), "history-B/msg")
-	noError(b, errors.Join(h.Close(), text.Flush(), file.Close()))
-	return questionsAbout(id, rare)
+	noError(b, h.Close())
 }
 
 // withHeader appends a header, unless the message has no sound table.

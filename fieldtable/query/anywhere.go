@@ -54,13 +54,7 @@ func inOtherValues(text string) bool {
 func Anywhere(text string) string { return string(newEverywhere(text).append(nil)) }
 
 func (q *everywhere) append(dst []byte) []byte {
-	dst = append(dst, "anywhere("...)
-	if !needsEscapes(q.text) {
-		dst = appendText(dst, q.text)
-	} else {
-		dst = appendQuoted(dst, q.text)
-	}
-	return append(dst, ')')
+	return append(dst, "anywhere("+Literal(q.text)+")"...)
 }
 
 func (q *everywhere) cost() cost { return costWalk }

@@ -331,3 +331,6 @@ func (v FacetValue) exactFilter(operand string) string {
 	}
 	return is + " AND type(" + operand + ") = " + v.Type()
 }
+
+// CeleryTaskInBody is a filter for the tasks in version 1 of Celery's protocol, which have no header of their own.
+const CeleryTaskInBody = "$body.task IS NOT NULL AND $body.id IS NOT NULL AND ($body.args IS NOT NULL OR $body.kwargs IS NOT NULL)"

@@ -42,6 +42,14 @@ func needsEscapes(s string) bool { return !utf8.ValidString(s) || strings.Contai
 // Text writes s as a string of the filter language.
 func Text(s string) string { return string(appendText(nil, s)) }
 
+// Literal is Text for any bytes. It escapes those that a search box or a terminal would change.
+func Literal(s string) string {
+	if needsEscapes(s) {
+		return string(appendQuoted(nil, s))
+	}
+	return Text(s)
+}
+
 // appendText writes s in single quotes.
 func appendText(dst []byte, s string) []byte {
 	dst = append(slices.Grow(dst, len(s)+len("''")), '\'')

@@ -227,17 +227,43 @@ func (l Links) Ands() func(condition string) string {
 	return func(condition string) string { return under(conjoin(condition)) }
 }
 
-// Follow is what meets a condition in all sources, the oldest first, with what changed from each
-// message to the next; "" where the condition is too long to stand in a link.
+// Follow leads to the conversation of a condition's matches in all sources. It is "" for a condition that is too long for
+// a link, unless that is the page's filter.
 func (l Links) Follow(condition string) string {
-	if condition == "" || IsLong(condition) {
+	if condition == "" || (IsLong(condition) && condition != l.State.Q) {
 		return ""
 	}
-	l = l.OfAllSources()
-	return l.url(l.list(PathList), State{Q: condition, Steps: true, Zone: l.State.Zone, Dialect: l.State.Dialect})
+	return l.followURL(PathFollow, State{Q: condition, known: l.State.known})
 }
 
-// NewestFirst is the list of what a story is of.
+// FollowFrom is Follow from the ids of a message too. The condition may be "".
+func (l Links) FollowFrom(k Key, condition string) string {
+	if l.Pasted != "" {
+		return l.Follow(condition)
+	}
+
+	link := l.followURL(PathFollow, State{Q: condition})
+	separator := "?"
+	if strings.Contains(link, "?") {
+		separator = "&"
+	}
+	return link + separator + "m=" + url.QueryEscape(k.Stamped())
+}
+
+// Conversation is where Follow ends. It spells out a long filter too, so that the URL outlasts the process.
+func (l Links) Conversation(filter string) string {
+	return l.followURL(PathList, State{Q: filter, Steps: true, known: keyed{only: true}})
+}
+
+func (l Links) followURL(path string, s State) string {
+	s.Zone = l.State.Zone
+	s.Dialect = l.State.Dialect
+
+	l = l.OfAllSources()
+	return l.url(l.list(path), s)
+}
+
+// NewestFirst is the ordinary list of a conversation's messages.
 func (l Links) NewestFirst() string {
 	q := l.State.fromStart()
 	q.Steps = false

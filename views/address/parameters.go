@@ -341,7 +341,7 @@ var parameters = [...]Parameter{
 		},
 	},
 	{
-		Name: "steps", Meaning: "1: the oldest first, with what changed from each to the next",
+		Name: "steps", Meaning: "1: as a conversation: the oldest 200, with requests, replies and retries",
 		Pages: OnList | OnMessage, Values: []string{"1"},
 		read: func(s *State, v string) bool { s.Steps = v == "1"; return s.Steps },
 		write: func(s *State) string {

@@ -8,6 +8,7 @@ const (
 	PathList         = "/"
 	PathMessage      = messages + "{seq}"
 	PathCompare      = "/diff"
+	PathFollow       = "/follow"
 	PathPaste        = "/inspect"
 	PathFailures     = "/failures"
 	PathKinds        = "/kinds"

@@ -89,7 +89,7 @@ type State struct {
 	Convert string        // convert: a change of a header's type that a redrive is offered with
 	Longer  bool          // longer=1: look for longer than a page may take
 
-	Steps bool // steps=1: oldest first, with what changed from each message to the next
+	Steps bool // steps=1: the matches as a conversation
 
 	// Among is the search among the values of an open name.
 	Among ValueSearch

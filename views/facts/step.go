@@ -10,7 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// Step is what differs in a message from the one before it in a story: headers at top level, and
+// Step is what differs in a message from its previous appearance: headers at top level, and
 // basic properties.
 type Step struct{ Added, Removed, Changed []StepField }
 

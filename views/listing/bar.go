@@ -34,7 +34,7 @@ type QueryBar struct {
 	Acts bool
 	// HidesLeft says that the list omits the messages that have left their queue, although Query does not say so.
 	HidesLeft bool
-	// StepsURL shows the matches in order, with what changed between them. "": it is not offered.
+	// StepsURL shows the matches as a conversation. "": it is not offered.
 	StepsURL string
 }
 

@@ -54,10 +54,6 @@ type List struct {
 	Sourced bool
 	// Checkboxes lets the user choose rows for an action.
 	Checkboxes bool
-	// Steps is how many messages a story has room for; 0: the list is none. Later is the place that
-	// the next steps are after, "" where these are the last ones.
-	Steps int
-	Later address.Cursor
 
 	shared sharedByRows // set by Fit; rows that arrive later are drawn in full
 }
@@ -113,9 +109,7 @@ type Row struct {
 	Reached *routereport.Reached
 	// CheckboxValue names the message to an action. It is empty if no action can take the message.
 	CheckboxValue string
-	// Step is what led to this message from the one above it in a story; nil: there is none.
-	Step  *Step
-	drawn string // the row and its gaps as they are drawn, from Fit; "": not yet
+	drawn         string // the row and its gaps as they are drawn, from Fit; "": not yet
 }
 
 // moment is the time that the i-th cell says; zero: it says none.

@@ -13,6 +13,8 @@ type Page struct {
 	// Facet is the values of the header that was opened last; nil when none is open.
 	Facet *Facet
 	List  List
+	// Conversation is nil unless the list is shown as one.
+	Conversation *Conversation
 	// Sources are the lines of the overview; none: there is one source only.
 	Sources []Source
 	// LeftOut is nil unless the list is a search of all queues.

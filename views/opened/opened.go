@@ -105,6 +105,8 @@ type Opened struct {
 	Deaths *Deaths
 	// Converted is what is known of another protocol that the message comes from; nil = nothing.
 	Converted *Converted
+	// FollowURL leads to the message's conversation. It is "" if the message has no id.
+	FollowURL string
 	// Inside is what the body is wrapped in; nil = nothing that is known.
 	Inside *Inside
 	// Event is what it says of itself as a CloudEvent; nil = it is none.

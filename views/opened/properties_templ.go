@@ -228,7 +228,7 @@ func propertyTable(in *Opened, rows []PropertyRow) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if in.Pasted == nil {
-				templ_7745c5c3_Err = propertyTools(r, in.propertyCopy(r), in.Links).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = propertyTools(r, in).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -14,6 +14,8 @@ import (
 )
 
 const (
+	maxRecognised = 512 // bytes of a value
+
 	prettyBytes = 64 << 10 // of a JSON text that is formatted
 	prettyDepth = 64       // of it; deeper indentation would grow faster than the text
 )
@@ -21,7 +23,7 @@ const (
 // recognise says what a text in a header looks like. Everything it says is a guess: headers have no
 // formats. traceURL is where traces are shown, with {trace} and {span} in it; "" = nowhere.
 func recognise(name, s []byte, now time.Time, traceURL string) []Note {
-	if len(s) == 0 || len(s) > 512 || !utf8.Valid(s) {
+	if len(s) == 0 || len(s) > maxRecognised || !utf8.Valid(s) {
 		return nil
 	}
 	if n, ok := traceContext(strings.ToLower(string(name)), string(s), traceURL); ok {
@@ -86,6 +88,19 @@ func momentOf(s string) (time.Time, bool) {
 		return time.UnixMilli(int64(n)).UTC(), true
 	}
 	return time.Time{}, false
+}
+
+// TraceID returns the id of the trace that a header names, or "".
+func TraceID(name, value []byte) string {
+	if len(value) > maxRecognised {
+		return ""
+	}
+
+	notes, _ := traceContext(strings.ToLower(string(name)), string(value), "")
+	if len(notes) == 0 || zeros(notes[0].Trace) {
+		return ""
+	}
+	return notes[0].Trace
 }
 
 // traceContext reads what tracers put into headers: W3C Trace Context (traceparent, tracestate) and

@@ -423,7 +423,7 @@ func (b *treeBuilder) recognised(v *Value, f fieldtable.Field) {
 	}
 	for _, n := range recognise(f.Name, text, b.Now, b.TraceURL) {
 		if n.Trace != "" {
-			n.Follow = b.Links.Follow(query.Anywhere(n.Trace))
+			n.Follow = b.Links.FollowFrom(b.Key, query.Anywhere(n.Trace))
 		}
 		v.Notes = append(v.Notes, n)
 	}

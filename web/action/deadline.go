@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
@@ -63,7 +64,7 @@ func whyMissedInBody(d *framework.Deadline) string {
 			"move sets it aside, and delete removes it", d.Framework)
 	}
 	return fmt.Sprintf("the deadline in its body has passed, so %s would discard it without running it; a redrive cannot edit a body, "+
-		"but with -q '%s AND instant($body.%s) < NOW()', move sets it aside, and delete removes it", d.Framework, framework.TaskInBody, d.BodyField)
+		"but with -q '%s AND instant($body.%s) < NOW()', move sets it aside, and delete removes it", d.Framework, query.CeleryTaskInBody, d.BodyField)
 }
 
 func (it *item) overdue() bool { return it.deadline.Missed(time.Now()) }

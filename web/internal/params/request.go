@@ -26,8 +26,6 @@ const (
 	defaultLimit = 50
 	maxLimit     = 1000
 	maxColumns   = 16
-	// MaxSteps is how many messages a page of a message trace has. Only these are decoded.
-	MaxSteps = 100
 )
 
 var (
@@ -198,8 +196,6 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 	if q.Steps {
 		q.Before = ""
 		q.Sort = address.Sort{}
-		q.Limit = MaxSteps
-		q.Oldest = q.After == ""
 	}
 	return q.Keyed(), nil
 }

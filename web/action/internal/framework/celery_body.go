@@ -10,9 +10,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
-// TaskInBody is a filter for the messages that BodyDeadline takes for tasks. Other messages can have a field expires too.
-const TaskInBody = "$body.task IS NOT NULL AND $body.id IS NOT NULL AND ($body.args IS NOT NULL OR $body.kwargs IS NOT NULL)"
-
 // BodyDeadline returns the deadline of a task in version 1 of Celery's protocol, or nil. Such a task has no header of
 // its own, and its body is an object with its name, its id and its arguments. JSON and MessagePack are read.
 func BodyDeadline(m archive.Message, headers fieldtable.Table) *Deadline {

@@ -1,0 +1,70 @@
+package conversation
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+// progress is how far a message has come through its retries.
+type progress struct {
+	retries  int64 // the sum of the headers that count them
+	failures uint64
+}
+
+func progressOf(a *appearance) (p progress) {
+	for scan := a.table().Scan(); scan.Next(); {
+		if name := bytes.ToLower(scan.Name()); bytes.Contains(name, []byte("retr")) || bytes.Contains(name, []byte("attempt")) {
+			n, _ := strconv.ParseInt(string(scan.Value().AppendText(nil)), 10, 32) // any other value counts nothing
+			p.retries += n
+		}
+	}
+
+	if failure := query.FailureOf(a.stored, a.dialect); failure != nil {
+		p.failures = max(failure.Attempts, 1)
+	}
+	return p
+}
+
+func (p progress) includes(other progress) bool {
+	return p.retries >= other.retries && p.failures >= other.failures
+}
+
+// linkRepeats gives each entry the latest one before it that is the same message. It prefers one that the entry can have
+// come from, since a message that two queues have got is retried in each on its own.
+func linkRepeats(entries []*Entry) {
+	for i, e := range entries {
+		for _, earlier := range slices.Backward(entries[:i]) {
+			if !e.repeats(earlier) {
+				continue
+			}
+
+			if e.progress.includes(earlier.progress) {
+				e.Earlier = earlier
+				break
+			}
+			if e.Earlier == nil { // as after a redrive, which resets the counts
+				e.Earlier = earlier
+			}
+		}
+	}
+}
+
+// repeats reports whether both are the same message. An id is not enough where publishers count, and neither is the body:
+// the events of one order often have the same.
+func (e *Entry) repeats(other *Entry) bool {
+	a, b := &e.appearances[0], &other.appearances[0]
+	if !a.hasIDsOf(b) {
+		return false
+	}
+
+	isRetry := e.progress != other.progress
+	if id := a.ids.message; id != "" {
+		return a.hasBodyOf(b) || (isRetry && !isCounter(id))
+	}
+
+	sameRoute := a.exchange == b.exchange && a.key == b.key && len(a.message.Body()) > 0
+	return a.trace == b.trace && a.hasBodyOf(b) && (sameRoute || isRetry)
+}
