@@ -28,6 +28,7 @@ var outliveTheirList = []struct{ file, names, because string }{
 	{"pulse.js", "isResending", "it lasts for one call"},
 	{"rows.js", "loading opening stepsAhead", "the next list must cancel the request for a message"},
 	{"rows.js", "readingTop placedTop", "the open message keeps its place"},
+	{"send.js", "checking timer isSending isStale", "its page has no list"},
 	{"steady.js", "mouse pressed", "they are of the user's hand"},
 	{"summary.js", "brushing", "it is of the user's hand"},
 	{"ticks.js", "undo", "it is for the next list"},

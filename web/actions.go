@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/go-chi/chi/v5"
 
@@ -25,10 +26,15 @@ var errNoActions = errors.New("web: actions are switched off")
 
 // operator returns who is recorded for the actions of a request, or why it may take none.
 func (s *Server) operator(r *http.Request) (user string, err error) {
-	switch {
-	case s.cfg.Actions == nil:
+	if s.cfg.Actions == nil {
 		return "", errNoActions
-	case s.cfg.Guard == nil:
+	}
+	return s.operatorOf(r)
+}
+
+// operatorOf is operator, whichever changes are switched on.
+func (s *Server) operatorOf(r *http.Request) (user string, err error) {
+	if s.cfg.Guard == nil {
 		return "the page, from " + clientOf(r), nil
 	}
 	v := gate.Of(r.Context())
@@ -36,6 +42,17 @@ func (s *Server) operator(r *http.Request) (user string, err error) {
 		return "", gate.ErrRole
 	}
 	return v.User, nil
+}
+
+// switchedOff returns the error of a route for operators that no role would be enough for, or nil.
+func (s *Server) switchedOff(path string) error {
+	switch sends := strings.HasSuffix(path, address.PathSend); {
+	case sends && s.cfg.Send == nil:
+		return errNoSend
+	case !sends && s.cfg.Actions == nil:
+		return errNoActions
+	}
+	return nil
 }
 
 func (s *Server) mayAct(r *http.Request) bool {

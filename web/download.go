@@ -156,11 +156,14 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 
 // partName is a file's name for a part of the message that the path names.
 func partName(r *http.Request, seq uint64, part, extension string) string {
-	name := chi.URLParam(r, "source") // which was found, so it is fit for a file's name
-	if name != "" {
-		name += "-"
+	return fileName(chi.URLParam(r, "source"), seq, part, extension) // it was found, so it is fit for a file's name
+}
+
+func fileName(source string, seq uint64, part, extension string) string {
+	if source != "" {
+		source += "-"
 	}
-	return "headerglass-" + name + strconv.FormatUint(seq, 10) + "-" + part + "." + extension
+	return "headerglass-" + source + strconv.FormatUint(seq, 10) + "-" + part + "." + extension
 }
 
 // download serves octets as delivered, as an attachment that no browser

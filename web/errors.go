@@ -150,6 +150,7 @@ func (s *Server) statusTable() []struct {
 			remedied(routeNeedsManagement, s.cfg.Remedies.Queues)},
 		{errNoPick, http.StatusForbidden, remedied("Opening queues from the page is disabled", s.cfg.Remedies.Pick)},
 		{errNoActions, http.StatusForbidden, remedied("Actions are disabled on this page", s.cfg.Remedies.Actions)},
+		{errNoSend, http.StatusForbidden, remedied("Sending is disabled on this page", s.cfg.Remedies.Send)},
 		{gate.ErrRole, http.StatusForbidden, "This login may not take actions."},
 		{access.ErrAudit, http.StatusServiceUnavailable, "The audit log cannot be written, so this action was not run."},
 		{errToken, http.StatusForbidden, "This form is from an earlier run of the explorer: load the page again."},
@@ -191,6 +192,7 @@ func (s *Server) statusTable() []struct {
 // command line. "": the page does not say.
 type Remedies struct {
 	Actions string // actions are disabled
+	Send    string // sending a copy is disabled
 	// Each of these ends a sentence.
 	Account string // about another local account
 	Host    string // about a host name that is not answered to

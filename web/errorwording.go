@@ -26,6 +26,7 @@ func wordingOf(err error) errorWording {
 		{action.ErrBusy, "Another action is in the way", actions},
 		{action.ErrNoJob, "This plan has ended", actions},
 		{errNoActions, "Actions are disabled", actions},
+		{errNoSend, "Sending is disabled", "publish#send-a-copy"},
 		{gate.ErrRole, "Only for operators", "single-sign-on#roles"},
 		{access.ErrAudit, "The audit log cannot be written", "single-sign-on#the-audit-log"},
 		{sources.ErrStillReading, "Looking for the message", ""},

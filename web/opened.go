@@ -141,6 +141,8 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		acting.OfferAlone(req.View, m, p.Frame, &o)
 	}
 
+	o.Send = s.sendOffer(r, req.View, m, p.Links)
+
 	p.Opened = &o
 	if partial {
 		return s.render(w, r, http.StatusOK, views.InspectorPane(p.Links, p.Opened, nil))

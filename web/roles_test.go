@@ -26,13 +26,16 @@ func TestEveryRouteHasItsRole(t *testing.T) {
 	desk := &action.Desk{Borrow: func(context.Context, string, func() bool) (action.Broker, string, func(), error) {
 		return nil, "", nil, errors.ErrUnsupported
 	}}
-	f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Guard, c.Actions = guard, desk })
+	f := newFixture(t, func(c *Config, _ *archiveConfig) {
+		c.Guard, c.Actions = guard, desk
+		c.Send = func(string) (action.Sender, error) { return nil, errors.ErrUnsupported }
+	})
 	f.fill(1)
 	open := []string{
 		"GET /healthz", "GET /readyz", "GET /logout", "POST /logout",
 		"GET /oidc/callback", "GET /oidc/session", "GET /oidc/change-account",
 	}
-	forOperators := []string{"POST /actions", "GET /activity", "GET /api/actions", "POST /api/actions"}
+	forOperators := []string{"POST /actions", "GET /activity", "GET /api/actions", "POST /api/actions", "GET /m/{seq}/send", "POST /m/{seq}/send"}
 	for _, r := range withSources(f.routes()) {
 		for _, method := range []string{http.MethodGet, http.MethodHead, http.MethodPost} {
 			if !r.takes(method) {

@@ -105,6 +105,8 @@ func (s *Server) routes() []route {
 		{path: address.PathMessage + "/message.zip", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The whole message, as in a zip export",
 			on:      address.OnMessageJSON, also: []address.Parameter{wholeOrFail()}, media: export.Message().Type, get: s.serveWhole},
+		{path: address.PathSend, role: operator, postRole: operator, scoped: true,
+			get: s.serveSend, post: s.followPlaces(s.serveSendStep), work: 8 << 20},
 		{path: address.PathCompare, role: viewer,
 			answers: "Up to 8 messages side by side",
 			on:      address.OnCompare, get: s.serveCompare, work: 8 << 20},

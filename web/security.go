@@ -125,8 +125,8 @@ func (s *Server) authenticate(next http.Handler) http.Handler {
 		if s.cfg.Guard != nil {
 			asked.PageFeed = s.feedPath(r)
 		}
-		if admitted, err := s.gate.Admit(w, r, asked); errors.Is(err, gate.ErrRole) && asked.Role == access.Operator && s.cfg.Actions == nil {
-			return errNoActions
+		if admitted, err := s.gate.Admit(w, r, asked); errors.Is(err, gate.ErrRole) && asked.Role == access.Operator {
+			return cmp.Or(s.switchedOff(found.path), err)
 		} else if !admitted {
 			return err
 		}

@@ -1,8 +1,9 @@
 // Package web is the HTTP surface of the explorer: pages, partials, the JSON
 // API, downloads, the live feed, health and metrics.
 //
-// Every route answers GET and HEAD, and a few answer POST. Only two change anything at the broker: /queues
-// opens and ends sources and steers a peek, and /actions changes queues if Config.Actions is set.
+// Every route answers GET and HEAD, and a few answer POST. Only three change anything at the broker: /queues
+// opens and ends sources and steers a peek, /actions changes queues if Config.Actions is set, and a message's /send
+// publishes a copy if Config.Send is.
 // What a publisher wrote leaves the server either as octets of an
 // attachment, as JSON, or through the escaping of templ.
 package web
@@ -32,6 +33,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/pasted"
 	"github.com/headerglass/headerglass/web/internal/respond"
+	"github.com/headerglass/headerglass/web/internal/sending"
 	"github.com/headerglass/headerglass/web/live"
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/watch"
@@ -115,6 +117,9 @@ type Config struct {
 	// Actions runs redrives, moves and deletes. Nil: the page only shows the commands for them. With a Guard,
 	// only its operators may take them.
 	Actions *action.Desk
+	// Send returns the virtual host that a source reads, for sending a copy there. Its error is a plain sentence. Nil: the
+	// page only shows the command for that. With a Guard, only its operators may send.
+	Send func(source string) (action.Sender, error)
 	// Audit is told of logins, refusals, opened sources, downloads, exports and actions. Nil: nobody is.
 	Audit *access.Audit
 	// TraceURL is where recognised traces are shown: an http or https address
@@ -169,6 +174,7 @@ type Server struct {
 	parts   liveParts
 	listing sharedListing
 	failed  sources.FailureCheck
+	sent    *sending.Ledger
 	assets  *static.Assets
 	budget  *budget.Budget
 	params  *params.Parser
@@ -235,6 +241,7 @@ func New(cfg Config) (*Server, error) {
 		hosts:   access.NewHosts(cfg.AllowedHosts),
 		gate:    gate.Gate{Guard: cfg.Guard, Audit: cfg.Audit, Base: base},
 		assets:  assets,
+		sent:    sending.NewLedger(),
 		listing: sharedListing{refreshing: make(chan struct{}, 1)},
 		budget:  budget.New(cfg.Budget),
 		admitted: budget.NewTurns(budget.Limits{

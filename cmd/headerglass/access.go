@@ -44,7 +44,7 @@ type signOnFlags struct {
 	UserHeader        string        `placeholder:"HEADER" help:"HTTP header in which a trusted proxy sends the user's name, such as X-Forwarded-Email. Needs --trusted-proxy."`
 	GroupsHeader      string        `placeholder:"HEADER" help:"HTTP header in which a trusted proxy sends the user's groups, separated by commas. Needs --user-header."`
 	Viewer            []string      `placeholder:"NAME" help:"User or group that may read messages after single sign-on. A plain NAME matches both a user and a group. To match only one of the two, write user:NAME or group:NAME. Repeatable."`
-	Operator          []string      `placeholder:"NAME" help:"User or group that may read messages and, with --allow-actions, redrive, move, delete and restore them. You can also name a user from --auth-file here. Repeatable."`
+	Operator          []string      `placeholder:"NAME" help:"User or group that may read messages and, with --allow-actions, redrive, move, delete and restore them. With --allow-send, they may send copies. You can also name a user from --auth-file here. Repeatable."`
 }
 
 // login reports whether the page asks who is there.

@@ -92,6 +92,7 @@ func (c *demoCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error 
 		x.pick = true
 	}
 	if c.private() && !c.Single {
+		x.sends = true
 		x.journal, _ = os.MkdirTemp("", "headerglass-demo-") // without one, the demo has no actions
 		defer func() { _ = os.RemoveAll(x.journal) }()
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 )
 
@@ -23,6 +24,7 @@ func TestAdviceFitsTheCommand(t *testing.T) {
 	} {
 		explorer := startChild(t, nil, append(tc.args, "--listen", "127.0.0.1:0")...)
 		wantSaid(t, string(get(t, explorer.site+"/api/actions", http.StatusForbidden)), tc.actions)
+		wantSaid(t, string(get(t, explorer.site+"/m/1/send", http.StatusForbidden)), strings.Replace(tc.actions, "actions", "send", 1))
 		if tc.queues != "" {
 			wantSaid(t, string(get(t, explorer.site+"/queues", http.StatusNotFound)), tc.queues)
 		}

@@ -129,6 +129,8 @@ type exploration struct {
 	enabling enablingAdvice
 	// journal, if set, allows actions. With a login, only operators may take them.
 	journal string
+	// sends allows sending a copy, to the same users.
+	sends bool
 	// pastActions is the journal to read, also without actions.
 	pastActions string
 	// trialWait and firstMessages are those of action.Desk and web.Config.

@@ -172,12 +172,12 @@ func TestHelpLeavesOutPictures(t *testing.T) {
 	}
 }
 
-func TestHelpOfPublishExceptsOnlyToAndSkip(t *testing.T) {
+func TestHelpOfPublishExceptsOnlyWhatIsForOneRun(t *testing.T) {
 	t.Parallel()
 
 	_, out, _ := runCLI(t, "", "publish", "--help")
-	if !strings.HasSuffix(out, "HEADERGLASS_QUEUE is --queue.\nThese are never read from it: --to, --skip.\n") {
-		t.Errorf("got %s, want only --to and --skip as exceptions after the rule about variables", out)
+	if !strings.HasSuffix(out, "HEADERGLASS_QUEUE is --queue.\nThese are never read from it: --to, --set, --unset, --fresh, --skip.\n") {
+		t.Errorf("got %s, want only these flags as exceptions after the rule about variables", out)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 // pageActionFlags let the page change queues.
 type pageActionFlags struct {
 	AllowActions bool `help:"Allow redriving, moving, deleting and restoring messages on the page and in the API. These actions do not work on a queue that is read with --mode copy or --mode drain."`
+	AllowSend    bool `help:"Allow sending a changed copy of a message on the page, to any queue or exchange of its virtual host. It needs the same logins as --allow-actions, and neither implies the other."`
 	journalFlag
 }
 
@@ -23,15 +24,19 @@ func (f *explorerFlags) private() bool {
 // needsOperator reports whether actions would be open to more people than could have started the command.
 func (f *explorerFlags) needsOperator() bool { return len(f.Operator) == 0 && !f.private() }
 
-// allow lets the page of x take actions, if the flags ask for that.
+// allow lets the page of x take actions and send copies, if the flags ask for that.
 func (f *pageActionFlags) allow(x *exploration, page *explorerFlags, env environment) (err error) {
 	x.pastActions, _ = f.journalDir(env) // only actions need one
+	x.sends = f.AllowSend
+
+	const needs = " needs a login and --operator NAME beyond loopback, and with a login, --trusted-proxy or --allow-host"
 	switch {
+	case f.AllowActions && page.needsOperator():
+		return usageError{"--allow-actions" + needs}
+	case f.AllowSend && page.needsOperator():
+		return usageError{"--allow-send" + needs}
 	case !f.AllowActions:
 		return nil
-	case page.needsOperator():
-		return usageError{"--allow-actions needs a login and --operator NAME beyond loopback, " +
-			"and with a login, --trusted-proxy or --allow-host"}
 	}
 	x.journal, err = f.journalDir(env)
 	return err
@@ -39,6 +44,9 @@ func (f *pageActionFlags) allow(x *exploration, page *explorerFlags, env environ
 
 // openDesk connects the page to the sources' queues. end requeues what an action holds.
 func (x exploration) openDesk(sup *supervisor.Supervisor, page *web.Config) (end func()) {
+	if x.sends {
+		page.Send = sup.Sender
+	}
 	if x.journal == "" {
 		return func() {}
 	}

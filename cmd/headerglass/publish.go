@@ -26,6 +26,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/sources"
@@ -39,6 +40,9 @@ type publishCmd struct {
 	To              *string       `placeholder:"QUEUE" help:"Put the messages into this queue only, with their routing keys. From an export of several queues, only those recorded for this one are taken." env:"-"`
 	Exchange        *string       `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
 	RoutingKey      *string       `placeholder:"KEY"  help:"Routing key for all messages, instead of each message's own."`
+	Set             []string      `placeholder:"NAME=VALUE" help:"Set a header. An existing header keeps its type, unless you name a type, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
+	Unset           []string      `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
+	Fresh           bool          `help:"Leave out the record of a failure, such as x-death, and restore the original routing key, as redrive does." env:"-"`
 	Rate            float64       `placeholder:"N"    help:"Maximum messages per second; 0 for no limit." default:"0"`
 	Count           int           `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
 	Skip            int           `placeholder:"N"    help:"Leave out the first N messages, to continue a run that ended early. --count counts from there." default:"0" env:"-"`
@@ -48,6 +52,7 @@ type publishCmd struct {
 	DryRun          bool          `                   help:"Print the plan, and change nothing."`
 	Yes             bool          `                   help:"Do not ask for confirmation. Required without a terminal."`
 
+	edits        action.Edits
 	emptySources []string // that the files record without messages
 	namesBroker  bool     // --amqp is not its default
 }
@@ -78,6 +83,11 @@ func (c *publishCmd) AfterApply(kctx *kong.Context) error {
 				risk, source.RiskRedacted, source.RiskDuplicates, source.RiskBCC, source.RiskLoss)}
 		}
 	}
+
+	var err error
+	if c.edits, err = action.ParseEdits(c.Set, c.Unset); err != nil {
+		return usageError{"--set and --unset: " + err.Error()}
+	}
 	return nil
 }
 
@@ -104,6 +114,8 @@ type parcel struct {
 	source string // as the file records it, or ""
 	number int    // in the file, from 1
 	method wire.Method
+	// exchange is the one that it came through.
+	exchange string
 	// recording names the input within which a message can occur once in each direction. It is zero for a single message.
 	recording recording
 	// A message whose body was redacted cannot be sent, so redacted is false for it.
@@ -123,6 +135,7 @@ func parcelOf(m archive.Message, file string, number int, traces traceReader) pa
 	}
 
 	p.Publication = broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()}
+	p.exchange = string(m.Exchange())
 	p.bodyRedacted = m.BodyRedacted()
 	p.redacted = m.Redacted() && !p.bodyRedacted
 	p.reconstructed = string(m.ConsumerTag()) == wire.ReconstructedTag
@@ -156,6 +169,9 @@ func (c *publishCmd) Run(ctx context.Context, std stdio, line commandLine) error
 	var target *publishTarget
 	if c.To == nil {
 		target = c.exchangeTarget(publisher, parcels)
+		if err := c.revise(ctx, nil, target); err != nil {
+			return err
+		}
 		target.room = c.exchangeRoom(ctx, target.parcels)
 	} else {
 		if isBrokerTarget(ctx, cfg, *c.To) {
@@ -433,10 +449,12 @@ func publishAll(ctx context.Context, std stdio, target *publishTarget) (left lef
 	if unsent := len(parcels) - len(unconfirmed) - fates[broker.Confirmed]; unsent > 0 {
 		fmt.Fprintf(std.out, "not sent: %s\n", plural.Of(unsent, "message"))
 	}
-	if n := fates[broker.Unverified]; n > 0 {
+	if n := fates[broker.Unverified]; n > 0 && len(parcels) > 1 {
 		fmt.Fprintf(std.out, "%s unverified\n", plural.Of(n, "message"))
 	}
-	fmt.Fprintf(std.out, "%s confirmed\n", plural.Of(fates[broker.Confirmed], "message"))
+	if len(parcels) > 1 || fates[broker.Confirmed] > 0 { // otherwise its outcome has been said
+		fmt.Fprintf(std.out, "%s confirmed\n", plural.Of(fates[broker.Confirmed], "message"))
+	}
 	if err != nil {
 		return left, err
 	}

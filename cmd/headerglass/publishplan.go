@@ -8,7 +8,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/action"
 )
 
 // The plan lists so many routing keys, and so many messages for each caveat.
@@ -17,16 +16,13 @@ const (
 	plannedExamples = 3
 )
 
-// plan says what is going to be published, and what may come of it. notes are about the files.
+// plan says what is going to be published, and what may come of it. notes are about the files. Of a single
+// message it says only the target and the warnings, unless the plan is all that was asked for.
 func (c *publishCmd) plan(target *publishTarget, notes []string) []string {
 	parcels := target.parcels
-	files := map[string]bool{}
-	keys := map[string]int{}
 	counts, examples := map[string]int{}, map[string][]string{}
 	var caveats []string
 	for i, p := range parcels {
-		files[p.file] = true
-		keys[string(p.RoutingKey)]++
 		texts := target.caveats(i)
 		switch {
 		case p.bodyRedacted:
@@ -53,18 +49,18 @@ func (c *publishCmd) plan(target *publishTarget, notes []string) []string {
 			}
 		}
 	}
-	lines := []string{fmt.Sprintf("%s of %s, to %s",
-		plural.Of(len(parcels), "message"), plural.Of(len(files), "file"), target.name)}
-	for i, key := range slices.Sorted(maps.Keys(keys)) {
-		if i == plannedKeys {
-			lines = append(lines, fmt.Sprintf("  and %s more", plural.Of(len(keys)-plannedKeys, "routing key")))
-			break
-		}
-		lines = append(lines, fmt.Sprintf("  %s with routing key %q", plural.Of(keys[key], "message"), key))
+
+	brief := len(parcels) == 1 && !c.DryRun
+	lines := slices.Concat(planHeading(target), target.notes, notes)
+	if brief {
+		heading := fmt.Sprintf("1 message to %s, with routing key %q", target.name, parcels[0].RoutingKey)
+		lines = slices.Concat([]string{heading}, target.remarks, notes)
 	}
-	lines = slices.Concat(lines, target.notes, notes)
 	for _, text := range caveats {
 		lines = append(lines, plural.Of(counts[text], "message")+" "+text+".")
+		if brief {
+			continue
+		}
 		lines = append(lines, "  "+strings.Join(examples[text], "\n  "))
 		if more := counts[text] - plannedExamples; more > 0 {
 			lines = append(lines, fmt.Sprintf("  and %d more", more))
@@ -76,20 +72,34 @@ func (c *publishCmd) plan(target *publishTarget, notes []string) []string {
 	if c.To != nil {
 		return lines
 	}
-	return append(lines, c.exchangeRisks(target.room)...)
-}
 
-func (c *publishCmd) exchangeRisks(room action.ExchangeRoom) []string {
-	lines := slices.Clone(room.Exceeded)
-	if len(lines) > 0 && !c.accepts(source.RiskLoss) {
+	lines = append(lines, target.room.Warnings()...)
+	if len(target.room.Exceeded) > 0 && !c.accepts(source.RiskLoss) {
 		lines = append(lines, "To exceed a limit, --yes needs --accept loss.")
 	}
-	if !room.Complete {
-		lines = append(lines, "Not checked: routes and length limits that the management API has not shown. "+
-			"A queue at its limit drops its oldest message for each new one, by default.")
-	}
-	if *c.Exchange != "" {
+	if *c.Exchange != "" && !brief {
 		lines = append(lines, "If the exchange has an alternate exchange, a message that only that one routes is confirmed too.")
+	}
+	return lines
+}
+
+// planHeading counts the messages, also by their routing keys.
+func planHeading(target *publishTarget) []string {
+	files := map[string]bool{}
+	keys := map[string]int{}
+	for _, p := range target.parcels {
+		files[p.file] = true
+		keys[string(p.RoutingKey)]++
+	}
+
+	lines := []string{fmt.Sprintf("%s of %s, to %s",
+		plural.Of(len(target.parcels), "message"), plural.Of(len(files), "file"), target.name)}
+	for i, key := range slices.Sorted(maps.Keys(keys)) {
+		if i == plannedKeys {
+			lines = append(lines, fmt.Sprintf("  and %s more", plural.Of(len(keys)-plannedKeys, "routing key")))
+			break
+		}
+		lines = append(lines, fmt.Sprintf("  %s with routing key %q", plural.Of(keys[key], "message"), key))
 	}
 	return lines
 }

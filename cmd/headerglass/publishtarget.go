@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/web/action"
@@ -16,7 +17,9 @@ type publishTarget struct {
 	name    string
 	parcels []parcel
 	// notes are the plan's lines about the recorded names and the routes.
-	notes   []string
+	notes []string
+	// remarks are those of the notes that are worth reading about a single message.
+	remarks []string
 	caveats func(index int) []string
 	// fitting is how many of the messages come before the first one that has no room.
 	fitting int
@@ -106,9 +109,15 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 	}
 
 	parcels = c.part(parcels)
-	name := fmt.Sprintf("queue %q in vhost %q at %s", *c.To, vhost, address)
+	t := &publishTarget{name: fmt.Sprintf("queue %q in vhost %q at %s", *c.To, vhost, address), parcels: parcels, notes: notes}
 	if len(parcels) == 0 {
-		return &publishTarget{name: name, notes: notes}, nil
+		return t, nil
+	}
+	if len(all) > 1 {
+		t.remarks = slices.Clone(notes)
+	}
+	if err := c.revise(ctx, router, t); err != nil {
+		return nil, err
 	}
 
 	plan, err := action.PlanPutBack(ctx, router, *c.To, messagesOf(parcels), func(index int) string { return parcels[index].place() })
@@ -116,13 +125,19 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 		return nil, err
 	}
 
+	savedFromIt := recordedNamesOf(parcels).include(*c.To)
+	if savedFromIt && plan.MayHoldMessages {
+		t.remarks = append(t.remarks, plan.Content)
+	}
+
 	return &publishTarget{
-		name:            name,
+		name:            t.name,
 		parcels:         parcels,
 		fitting:         plan.Fitting,
-		savedFromIt:     recordedNamesOf(parcels).include(*c.To),
+		savedFromIt:     savedFromIt,
 		mayHoldMessages: plan.MayHoldMessages,
-		notes:           append(notes, plan.Lines...),
+		notes:           append(t.notes, plan.Lines...),
+		remarks:         append(t.remarks, plan.Remarks...),
 		caveats: func(index int) []string {
 			sent := parcels[index].Publication
 			if sent.Header = plan.Header(index); sent.Header == nil {
@@ -137,6 +152,36 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 			})
 		},
 	}, nil
+}
+
+// revise applies --set, --unset and --fresh to the target's messages. b may be nil.
+func (c *publishCmd) revise(ctx context.Context, b action.Broker, t *publishTarget) error {
+	revision := action.Revision{Edits: c.edits, Fresh: c.Fresh, Broker: b}
+	if revision.IsZero() {
+		return nil
+	}
+	if c.To != nil {
+		revision.To = *c.To
+	}
+
+	messages := make([]action.Revisable, len(t.parcels))
+	for i, p := range t.parcels {
+		messages[i] = action.Revisable{Message: action.Message(p.Publication), Exchange: p.exchange, Queue: p.source, Name: p.place()}
+	}
+	lines, remarks, err := revision.Apply(ctx, messages)
+	if err != nil {
+		return usageError{"nothing was published: " + err.Error()}
+	}
+
+	for i, m := range messages {
+		if c.RoutingKey != nil {
+			m.RoutingKey = t.parcels[i].RoutingKey
+		}
+		t.parcels[i].Publication = broker.Publication(m.Message)
+	}
+	t.notes = append(t.notes, lines...)
+	t.remarks = append(t.remarks, remarks...)
+	return nil
 }
 
 func publishFate(o action.Outcome) broker.Fate {

@@ -342,7 +342,8 @@ func TestNodePublishToCountsWhatAPollerHolds(t *testing.T) {
 	a.filled("polled", nil, 1)
 	file := a.saveAndPurge("backup.jsonl", map[string]int{"polled": 1}, "polled")
 	managed := file + "|--management|" + a.management
-	a.publishTo(exitOK, "polled", managed, "has 0 ready messages.")
+	a.publishTo(exitOK, "polled", managed+"|--dry-run", "has 0 ready messages.")
+	a.publishTo(exitOK, "polled", managed)
 
 	_, _, err := a.ch.Get("polled", false)
 	noError(t, err)

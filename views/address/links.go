@@ -521,6 +521,12 @@ func (l Links) Download(k Key, name string) string {
 	return stamped(l.Base+messagePath(k)+"/"+name, k)
 }
 
+// Send is the page that sends a copy of a message. Like a Permalink, it never means another message or queue.
+func (l Links) Send(k Key) string {
+	l.State.Q = ""
+	return l.placedKey(l.Download(k, "send"), k)
+}
+
 // BodyPrefix is as much of the body as was kept.
 func (l Links) BodyPrefix(k Key) string { return l.Download(k, "body.bin?prefix=1") }
 

@@ -7,6 +7,7 @@ import "strconv"
 const (
 	PathList         = "/"
 	PathMessage      = messages + "{seq}"
+	PathSend         = PathMessage + "/send"
 	PathCompare      = "/diff"
 	PathFollow       = "/follow"
 	PathPaste        = "/inspect"

@@ -121,6 +121,8 @@ type Opened struct {
 	// HasRoute offers the tab Route, and Route is its content while it is open. The caller of Build sets both.
 	HasRoute bool
 	Route    *routereport.Report
+	// Send is nil unless the caller of Build sets it.
+	Send *SendOffer
 	// ActionsURL and the button Redrive act on this message alone. The caller of Build sets them where that is allowed.
 	ActionsURL string
 	Redrive    templ.Component

@@ -24,17 +24,19 @@ type Entry struct {
 	// UserName is that of the Login.
 	UserName string `json:"user_name,omitempty"`
 
-	By      string `json:"by,omitempty"`
-	Role    string `json:"role,omitempty"`
-	Path    string `json:"path,omitempty"`
-	Status  int    `json:"status,omitempty"`
-	Source  string `json:"source,omitempty"`
-	Step    string `json:"step,omitempty"`
-	Verb    string `json:"verb,omitempty"`
-	To      string `json:"to,omitempty"`
-	Job     string `json:"job,omitempty"`
-	Journal string `json:"journal,omitempty"`
-	Count   int    `json:"count,omitempty"`
+	By       string `json:"by,omitempty"`
+	Role     string `json:"role,omitempty"`
+	Path     string `json:"path,omitempty"`
+	Status   int    `json:"status,omitempty"`
+	Source   string `json:"source,omitempty"`
+	Step     string `json:"step,omitempty"`
+	Verb     string `json:"verb,omitempty"`
+	To       string `json:"to,omitempty"`
+	Exchange string `json:"exchange,omitempty"`
+	VHost    string `json:"vhost,omitempty"`
+	Job      string `json:"job,omitempty"`
+	Journal  string `json:"journal,omitempty"`
+	Count    int    `json:"count,omitempty"`
 	// Omitted counts the refusals before this one that were too many to be written.
 	Omitted int `json:"omitted,omitempty"`
 	// Queues has every queue of an action. It is a pointer so that entries can be compared.
@@ -118,7 +120,7 @@ func (a *Audit) Write(e Entry) error {
 	}
 	stamped := e
 	stamped.Time = now.UTC()
-	for _, text := range []*string{&stamped.User, &stamped.Path, &stamped.Source, &stamped.Step, &stamped.To, &stamped.Job} {
+	for _, text := range []*string{&stamped.User, &stamped.Path, &stamped.Source, &stamped.Step, &stamped.To, &stamped.Exchange, &stamped.Job} {
 		*text = (*text)[:min(len(*text), longestText)]
 	}
 	line, err := json.Marshal(stamped)

@@ -31,6 +31,15 @@ type ExchangeRoom struct {
 	Complete bool
 }
 
+// Warnings name the queues that lack room, and what could not be checked.
+func (r ExchangeRoom) Warnings() []string {
+	if r.Complete {
+		return r.Exceeded
+	}
+	return append(slices.Clip(r.Exceeded), "Not checked: routes and length limits that the management API has not shown. "+
+		"A queue at its limit drops its oldest message for each new one, by default.")
+}
+
 // CheckExchangeRoom applies the check of a move to each queue that the messages reach. It changes nothing.
 func CheckExchangeRoom(ctx context.Context, b Subscribers, exchange string, messages []Message) ExchangeRoom {
 	fan := fanOut{model: b.Routing(ctx), exchange: exchange, byKey: map[string]routing.Route{}, shares: map[string][]int{}}

@@ -20,6 +20,7 @@ type outgoing struct {
 	exchange     string // the original one of a redriven message, or ""
 	keyRecorded  bool   // key is known to be the original one
 	keyIsOrigin  bool   // key is the name of a queue that the message has failed in
+	addsNothing  bool   // not even keyHeader
 	header, body []byte
 	changes      []actionplan.Change // for the plan
 	needs        framework.Route

@@ -17,11 +17,16 @@ import (
 type PutBack struct {
 	// Lines describe the routes, what is dropped, and what cannot go.
 	Lines []string
+	// Content is the one of them that says what the queue holds now.
+	Content string
+	// Remarks are those of them that are not routine.
+	Remarks []string
 	// MayHoldMessages is false only if the queue is known to be empty.
 	MayHoldMessages bool
 	// Fitting is how many of the messages come before the first one that the queue has no room for.
 	Fitting int
 
+	plan     *queuePlan
 	courier  *courier
 	target   *target
 	gauge    *gauge
@@ -45,46 +50,65 @@ func (m *putBackMessage) refusal() string {
 // PlanPutBack changes nothing at the broker, and fails if the queue does not exist. name returns what the plan calls
 // the message with an index. The caller closes b.
 func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message, name func(index int) string) (*PutBack, error) {
-	t := &target{queue: queue, routes: map[address]*chosenRoute{}}
-	c := &courier{preparer: &preparer{Request: &Request{Verb: Restore, Queue: queue}, lookup: &lookup{broker: b}}}
-	c.learned = headrooms{}
-	p := &PutBack{courier: c, target: t, gauge: newGauge(c, t), messages: make([]putBackMessage, len(messages))}
-	p.gauge.fromFile = true
-	plan := newPlan(Restore, &Record{Queue: queue})
-	plan.byQueue[queue] = t
-	plan.targets = []*target{t}
-
+	p := newPutBack(&lookup{broker: b}, queue, len(messages))
 	for i, m := range messages {
-		next := &p.messages[i]
-		next.N = i
-		next.name = name(i)
-		if next.out, next.unfit = c.prepareFromFile(ctx, m); next.unfit != "" {
-			plan.Refused.Add(next.name, next.unfit)
-			continue
-		}
-		plan.add(&next.item, &next.out)
+		out, unfit := p.courier.prepareFromFile(ctx, m)
+		p.add(i, name(i), out, unfit)
+	}
+	if err := p.check(ctx); err != nil {
+		return nil, err
 	}
 
-	if err := c.checkTargets(ctx, plan, promisedRoom{}); err != nil {
-		return nil, err
+	p.Content, p.MayHoldMessages = p.describeContent(ctx)
+	p.Lines = append([]string{p.Content}, p.plan.Details("publish")...)
+	p.Remarks = p.plan.Summary("publish")
+	return p, nil
+}
+
+func newPutBack(l *lookup, queue string, messages int) *PutBack {
+	t := &target{queue: queue, routes: map[address]*chosenRoute{}}
+	c := &courier{preparer: &preparer{Request: &Request{Verb: Restore, Queue: queue}, lookup: l}}
+	c.learned = headrooms{}
+
+	p := &PutBack{courier: c, target: t, gauge: newGauge(c, t), messages: make([]putBackMessage, messages)}
+	p.gauge.fromFile = true
+	p.plan = newPlan(Restore, &Record{Queue: queue})
+	p.plan.byQueue[queue] = t
+	p.plan.targets = []*target{t}
+	return p
+}
+
+// add takes the message with an index, or why it cannot go.
+func (p *PutBack) add(index int, name string, out outgoing, unfit string) {
+	m := &p.messages[index]
+	*m = putBackMessage{item: item{name: name}, out: out, unfit: unfit}
+	m.N = index
+	if unfit != "" {
+		p.plan.Refused.Add(name, unfit)
+		return
+	}
+	p.plan.add(&m.item, &m.out)
+}
+
+// check asks the queue for its room, and chooses the routes.
+func (p *PutBack) check(ctx context.Context) error {
+	t := p.target
+	if err := p.courier.checkTargets(ctx, p.plan, promisedRoom{}); err != nil {
+		return err
 	}
 	if t.facts.Missing {
-		return nil, errors.New(t.noRoom())
+		return errors.New(t.noRoom())
 	}
 	if err := t.missingConsent(); err != nil { // a second run with consent would send the other messages again
-		return nil, err
+		return err
 	}
 	p.noteUnadmitted()
 
-	if t.facts.Stream && len(plan.named(func(it *item) bool { return it.traits.nested })) > 0 {
-		plan.Warnings = append(plan.Warnings, fmt.Sprintf("Queue %q is a stream, which can drop headers that are tables or arrays.", queue))
+	if t.facts.Stream && len(p.plan.named(func(it *item) bool { return it.traits.nested })) > 0 {
+		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("Queue %q is a stream, which can drop headers that are tables or arrays.", t.queue))
 	}
-	plan.complete()
-
-	var content string
-	content, p.MayHoldMessages = p.describeContent(ctx)
-	p.Lines = append([]string{content}, plan.Details("publish")...)
-	return p, nil
+	p.plan.complete()
+	return nil
 }
 
 // noteUnadmitted finds the messages that the check of the target has taken out for lack of room.

@@ -110,13 +110,18 @@ func (p *queuePlan) add(it *item, out *outgoing) *target {
 	it.route, t.items = t.routeFor(a), append(t.items, it)
 	it.originUnproven = out.trail != nil && out.trail.originUnproven
 	p.noteCause(it, out.trail)
-	for _, change := range out.changes {
+	p.countChanges(out.changes)
+	return t
+}
+
+// countChanges counts what is done to one message.
+func (p *queuePlan) countChanges(changes []actionplan.Change) {
+	for _, change := range changes {
 		if p.Changes[change] == 0 && len(p.Changes) >= maxChanges {
 			change = actionplan.Change{Text: furtherChanges}
 		}
 		p.Changes[change]++
 	}
-	return t
 }
 
 // routeFor returns the route that the messages with an address share.

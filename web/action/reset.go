@@ -49,10 +49,15 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 		if name == "x-death" || name == deathsHeader {
 			return s.deaths == nil || (s.textOnly && name == "x-death")
 		}
-		return routing(name) || stamps.Named(name) || name == "x-deduplication-header" ||
-			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))
+		return routing(name) || recordsFailure(f, name)
 	}
 	return ""
+}
+
+// recordsFailure reports whether a header must go before a message is tried again. f may be nil.
+func recordsFailure(f *query.Failure, name string) bool {
+	return name == "x-death" || name == deathsHeader || stamps.Named(name) || name == "x-deduplication-header" ||
+		strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))
 }
 
 // noteCounters names the application's counts of attempts. Only its authors know where one starts, so it stays.

@@ -262,6 +262,8 @@ func (out *outgoing) publication(kind routeKind) Message {
 		second := out.queue
 		if kind == byNameWithKey {
 			second = out.key
+		}
+		if kind == byNameWithKey && !out.addsNothing {
 			e.Str(keyHeader, out.key)
 		}
 		e.Array("BCC", func(e *encode.Encoder) { e.Str("", second) })

@@ -176,7 +176,6 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 			route.Blocked(reason)
 		}
 	}
-	fates := map[Fate]action.Fate{Confirmed: action.Confirmed, Returned: action.Refused, Refused: action.Refused, Unsent: action.Unsent}
 	if err := channels.RetryAtLimit(ctx, func() error { return r.openRoute(ctx, route) }); err != nil {
 		return err
 	}
@@ -185,12 +184,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	p.accepted.exchanges = r.publishing.exchanges
 	err = p.publishOn(ctx, r.publishing, func(yield func(Publication) bool) {
 		messages(func(m action.Message) bool { return yield(Publication(m)) })
-	}, func(o Outcome) {
-		tell(action.Outcome{
-			Index: o.Index, Fate: fates[o.Fate], Reason: o.Reason, Fatal: o.Fatal, ByTarget: o.Fate == Returned || o.Reason == nackReason,
-			Returned: o.Fate == Returned,
-		})
-	})
+	}, func(o Outcome) { tell(actionOutcome(o)) })
 	if err != nil || ctx.Err() != nil {
 		r.publishing.close(p.closeTimeout)
 		r.publishing = nil
@@ -199,6 +193,43 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 
 	r.publishing.largestBody = p.accepted.largest
 	return nil
+}
+
+func actionOutcome(o Outcome) action.Outcome {
+	fate := action.Unknown
+	switch o.Fate {
+	case Confirmed, Unverified:
+		fate = action.Confirmed
+	case Returned, Refused:
+		fate = action.Refused
+	case Unsent:
+		fate = action.Unsent
+	}
+
+	return action.Outcome{
+		Index: o.Index, Fate: fate, Reason: o.Reason, Fatal: o.Fatal, ByTarget: o.Fate == Returned || o.Reason == nackReason,
+		Returned: o.Fate == Returned,
+	}
+}
+
+// Caveats implements action.Sender.
+func (r *Router) Caveats(m action.Message) []string {
+	return (&Publisher{dialer: r.dialer, caveats: caveats()}).Caveats(Publication(m))
+}
+
+// Publish implements action.Sender.
+func (r *Router) Publish(ctx context.Context, exchange string, m action.Message, blocked func(reason string)) (action.Outcome, error) {
+	outcome := action.Outcome{Fate: action.Unsent}
+	cfg := r.cfg
+	cfg.Exchange = exchange
+	p, err := NewPublisher(cfg, 0)
+	if err != nil {
+		return outcome, err
+	}
+
+	p.Blocked = blocked
+	err = p.Publish(ctx, slices.Values([]Publication{Publication(m)}), func(o Outcome) { outcome = actionOutcome(o) })
+	return outcome, err
 }
 
 // openRoute opens the publishing channel, and meanwhile binds the route's exchange.

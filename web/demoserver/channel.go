@@ -91,7 +91,7 @@ func (c *conn) onChannel(m method, id uint16, a *wire.Arguments) {
 		a.Uint16()
 		ch.incoming = &incoming{message: Message{Exchange: string(a.ShortStr()), RoutingKey: string(a.ShortStr())}}
 		ch.incoming.mandatory = a.Uint8()&1 != 0
-		if e := ch.incoming.message.Exchange; e != "" && s.kinds[e] == "" {
+		if e := ch.incoming.message.Exchange; e != "" && s.kinds[e] == "" && s.implied[e] == "" {
 			c.failChannel(ch, notFound("exchange", e, s.cfg.VHost), m)
 		}
 	case basicAck:
@@ -139,7 +139,7 @@ func (c *conn) declareExchange(ch *channel, a *wire.Arguments) {
 	a.Uint16()
 	name, kind, flags := string(a.ShortStr()), string(a.ShortStr()), a.Uint8()
 	passive, noWait := flags&1 != 0, flags&16 != 0
-	if c.s.kinds[name] == "" {
+	if c.s.kinds[name] == "" && c.s.implied[name] == "" {
 		if passive {
 			c.failChannel(ch, notFound("exchange", name, c.s.cfg.VHost), exchangeDeclare)
 			return

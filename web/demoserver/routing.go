@@ -1,6 +1,7 @@
 package demoserver
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -30,7 +31,7 @@ func (s *Server) route(exchange, key string, m Message) (queues []string) {
 		return nil
 	}
 
-	exchanges := []string{exchange}
+	exchanges := []string{cmp.Or(s.implied[exchange], exchange)}
 	for i := 0; i < len(exchanges); i++ {
 		for _, b := range s.bindings {
 			switch {

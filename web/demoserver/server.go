@@ -45,12 +45,14 @@ type Server struct {
 
 	// mu guards what follows, every conn and every queue. Nothing waits for the network while it is
 	// held.
-	mu       sync.Mutex
-	closed   bool
-	faults   Faults
-	conns    map[*conn]struct{}
-	queues   map[string]*queue
-	kinds    map[string]string // exchange to type
+	mu     sync.Mutex
+	closed bool
+	faults Faults
+	conns  map[*conn]struct{}
+	queues map[string]*queue
+	kinds  map[string]string // exchange to type
+	// implied has the undeclared exchanges that routed messages have named, each with the exchange that it leads to.
+	implied  map[string]string
 	bindings []binding
 	named    int           // queues that the server has named
 	space    chan struct{} // closed when a queue has room again; nil: nobody waits
@@ -93,6 +95,7 @@ func Listen(addr string, cfg Config) (*Server, error) {
 		conns:    map[*conn]struct{}{},
 		queues:   map[string]*queue{},
 		kinds:    map[string]string{},
+		implied:  map[string]string{},
 	}
 	s.wg.Go(s.accept)
 	return s, nil
@@ -198,9 +201,12 @@ func (s *Server) published(queue string, m Message) {
 
 // Route appends m to the queues that are bound to the exchange for a routing key. Like Publish it
 // waits while one of them is full. m keeps the exchange that it names, as a message does that comes
-// through another exchange.
+// through another exchange. A client can publish to that one from then on.
 func (s *Server) Route(ctx context.Context, exchange, key string, m Message) error {
 	s.mu.Lock()
+	if m.Exchange != "" && s.kinds[m.Exchange] == "" && s.kinds[exchange] != "" {
+		s.implied[m.Exchange] = exchange
+	}
 	names := s.route(exchange, key, m)
 	s.mu.Unlock()
 	for _, name := range names {

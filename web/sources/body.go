@@ -45,8 +45,11 @@ func (v View) restOf(m archive.Message) func(w io.Writer) error {
 
 // Copy is a clone of a message for a file. It has the whole body where Bodies has that and
 // Config.WholeBodies allows it. Else it has the part that the archive keeps, and says so as ever.
-func (v View) Copy(m archive.Message) archive.Message {
-	if rest := v.restOf(m); rest != nil && m.BodySize() <= v.set.WholeBodies {
+func (v View) Copy(m archive.Message) archive.Message { return v.CopyUpTo(m, v.set.WholeBodies) }
+
+// CopyUpTo is Copy with another limit for a whole body.
+func (v View) CopyUpTo(m archive.Message, bodyBytes uint64) archive.Message {
+	if rest := v.restOf(m); rest != nil && m.BodySize() <= bodyBytes {
 		m, _ = m.WithRest(rest)
 	}
 	return m.Clone()

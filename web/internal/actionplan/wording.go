@@ -25,6 +25,11 @@ func (c Change) String() string {
 	return c.Text
 }
 
+// IsRemark reports whether the change is only a note or a warning about a message.
+func (c Change) IsRemark() bool {
+	return c.Kind == Notable && (strings.HasPrefix(c.Text, "note: ") || strings.HasPrefix(c.Text, "warning: "))
+}
+
 // Lines describes the plan in full.
 func (q *Queue) Lines(verb string) []string {
 	if q.LeftOut != "" {
@@ -52,12 +57,16 @@ func (q *Queue) Summary(verb string) (lines []string) {
 	if len(q.Targets()) > 1 {
 		lines = q.targetLines(verb)
 	}
-	exceptions := slices.DeleteFunc(q.exceptions(), func(line string) bool { return slices.Contains(q.RouteRemarks, line) })
-	lines = slices.Concat(lines, q.changeLines(Notable), exceptions)
+	lines = slices.Concat(lines, q.changeLines(Notable), q.Refused.Lines("cannot go"), q.Skipped.Lines("skipped"), q.Risks())
 	if len(q.dropLines()) > 0 {
 		lines = append(lines, "The headers that record the failure are removed.")
 	}
 	return lines
+}
+
+// Risks are the Warnings that do not just describe a route.
+func (q *Queue) Risks() []string {
+	return slices.DeleteFunc(slices.Clone(q.Warnings), func(line string) bool { return slices.Contains(q.RouteRemarks, line) })
 }
 
 // Targets returns the queues that get messages.

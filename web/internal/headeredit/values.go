@@ -9,9 +9,12 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 )
 
+// scalarTags are RabbitMQ's tags of the types that an edit can name.
+const scalarTags = "SxtbBsuIilfdDTV"
+
 // tagOf returns RabbitMQ's tag for the name of a type, or 0.
 func tagOf(typeName string) byte {
-	for _, tag := range []byte("tbBsuIilfdDSxTV") {
+	for _, tag := range []byte(scalarTags) {
 		if fieldtable.RabbitMQ().Kind(tag).String() == typeName {
 			return tag
 		}

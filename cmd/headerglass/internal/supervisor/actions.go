@@ -18,6 +18,25 @@ func (s *Supervisor) Desk(journal string) *action.Desk {
 	return &action.Desk{Journal: journal, Borrow: s.borrow, Left: s.markTaken}
 }
 
+// Sender returns the virtual host that a source reads, with that source's login. The caller closes it.
+func (s *Supervisor) Sender(name string) (action.Sender, error) {
+	m := s.member(name)
+	if m == nil || m.spec.Broker == nil {
+		return nil, errors.New("the message was not read from a broker that is open here")
+	}
+
+	cfg := *m.spec.Broker
+	cfg.Shared = nil
+	cfg.Logger = m.log
+	cfg.Version = s.cfg.Version
+	cfg.Name = "headerglass send"
+	router, err := broker.NewRouter(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return router, nil
+}
+
 func (s *Supervisor) markTaken(of *archive.Archive, seqs []uint64) {
 	for _, m := range s.all() {
 		if m.Archive == of && m.consumer != nil {

@@ -2,26 +2,23 @@ package framework
 
 import (
 	"bytes"
-	"encoding/binary"
 	"regexp"
 	"strconv"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
 
 func symfony() Framework { return Framework{Reencodes: true, ResetBody: resetSymfony} }
 
 func resetSymfony(f *query.Failure, out *Content) {
-	const bodySizeAt = 4 // in a content header, after the class and the weight
-
 	switch body, exact := f.ResetBody(out.Body); {
 	case !exact:
 		out.note("warning: Symfony's stamps cannot be removed from the body exactly, so Symfony discards the message if it fails again")
 	case !bytes.Equal(body, out.Body):
 		out.Body = body
-		out.Header = bytes.Clone(out.Header)
-		binary.BigEndian.PutUint64(out.Header[bodySizeAt:], uint64(len(body)))
+		out.Header = headeredit.WithBodySize(out.Header, len(body))
 		out.note("remove the stamps of the failure from the body")
 	}
 }
