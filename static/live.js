@@ -226,7 +226,7 @@ function status() {
   const broker = $("#broker");
   const waits = $("#safety:popover-open, #broker form:focus-within"); // Enter would press what has taken a button's place
   if (html && broker && !waits) {
-    if (broker.contains(document.activeElement) || $("#bypass, #why")) {
+    if (broker.contains(document.activeElement) || $("#bypass, #why, #not-copied")) {
       morph.status(html);
     } else {
       broker.outerHTML = html;

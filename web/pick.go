@@ -29,14 +29,14 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	action := source.PeekAction(form.Get("do"))
 	steers := slices.Contains([]source.PeekAction{
 		"more", source.Refresh, source.ScanAll, source.StopScan, source.Release, source.AcceptCount,
-		source.TakeSample, source.StopSampling, source.ReadBacklog, source.MarkUnused,
+		source.WidenCopy, source.TakeSample, source.StopSampling, source.ReadBacklog, source.MarkUnused,
 	}, action)
 	// Without a source, "copy" opens the copy of an exchange.
 	steers = steers || (action == source.AcceptCopy && form.Has("source"))
 	if s.cfg.Pick == nil && !steers {
 		return errNoPick
 	}
-	if action == source.AcceptCopy && !s.mayCopy(r) {
+	if (action == source.AcceptCopy || action == source.WidenCopy) && !s.mayCopy(r) {
 		return errNoPick
 	}
 	if !s.isToken(form.Get("token")) {

@@ -60,7 +60,7 @@ func (o *placeOffers) ofSeveral(ctx context.Context) kit.Problem {
 	for i := range o.link.queues {
 		q := &o.link.queues[i]
 		one := o.ofOne(ctx, q)
-		p.Choices = append(p.Choices, kit.Choice{Text: q.Name + " in " + q.HostLabel(), URL: one.URL, Note: one.Hint})
+		p.Choices = append(p.Choices, kit.Choice{Text: q.Title() + " in " + q.HostLabel(), URL: one.URL, Note: one.Hint})
 	}
 	return p
 }
@@ -69,7 +69,7 @@ func (o *placeOffers) ofSeveral(ctx context.Context) kit.Problem {
 func (o *placeOffers) ofOne(ctx context.Context, q *linkedQueue) kit.Problem {
 	p := kit.Problem{
 		Title: placeLabel(q.Place) + " is elsewhere",
-		Msg:   "This link is for " + q.Name + " in " + q.HostLabel() + ".",
+		Msg:   "This link is for " + q.Title() + " in " + q.HostLabel() + ".",
 	}
 
 	if q.match != source.OtherBroker {
@@ -167,9 +167,9 @@ func (o *placeOffers) linkToDialog(ctx context.Context, q *linkedQueue, here sou
 // placeLabel leaves out the default virtual host, which many brokers have alone. The sentence below a title names it.
 func placeLabel(p source.Place) string {
 	if p.VHost == "/" {
-		return p.Name
+		return p.Title()
 	}
-	return p.Name + " in " + p.VHost
+	return p.Title() + " in " + p.VHost
 }
 
 func visible(text string) string { return kit.VisibleText([]byte(text)) }

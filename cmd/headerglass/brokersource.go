@@ -28,6 +28,7 @@ type brokerSource struct {
 	Offset          string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
 	Exchange        string   `group:"Broker:" placeholder:"NAME" help:"Exchange to copy messages from, until an interrupt."`
 	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
+	Traffic         bool     `group:"Broker:" env:"-" help:"Copy all traffic of the virtual host, until an interrupt: every publication while tracing is on, and otherwise what named exchanges route to lasting queues. This needs the management API."`
 	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default). If the queue has another consumer, --window all reads at most 1000 messages. To exceed 1000, give a number."`
 	accessToBroker
 	journalFlag `group:"Broker:"`
@@ -78,8 +79,14 @@ func (f *brokerSource) named() int {
 	if f.DeadLetters {
 		n++
 	}
+	if f.Traffic {
+		n++
+	}
 	return n
 }
+
+// endless reports whether the source is a copy, which has no end.
+func (f *brokerSource) endless() bool { return f.Exchange != "" || f.Traffic }
 
 // several reports whether the flags can name more than one queue.
 func (f *brokerSource) several() bool {
@@ -96,7 +103,7 @@ func typed(kctx *kong.Context, names ...string) bool {
 // yield forgets the names that come from the environment if the command line names another source.
 func (f *brokerSource) yield(kctx *kong.Context, otherSource bool) {
 	f.Queue = slices.DeleteFunc(f.Queue, func(name string) bool { return name == "" })
-	if !otherSource && !typed(kctx, "queue", "stream", "exchange", "dead-letters") {
+	if !otherSource && !typed(kctx, "queue", "stream", "exchange", "traffic", "dead-letters") {
 		return
 	}
 	if !typed(kctx, "queue") {
@@ -125,6 +132,9 @@ func (f *brokerSource) read(
 	}
 	if f.followMode == source.Copy && cfg.ManagementURL == "" {
 		return sources.Coverage{}, errCopyNeedsManagement
+	}
+	if f.Traffic && cfg.ManagementURL == "" {
+		return sources.Coverage{}, errTrafficNeedsManagement
 	}
 	cfg.AwaitIdle = f.DeadLetters
 	f.watchDeliveryLimits(&cfg, std.env)
@@ -161,6 +171,9 @@ func (f *brokerSource) read(
 	switch one := &reading.Config; {
 	case err != nil:
 		return sources.Coverage{}, asUsage(err)
+	case f.Traffic:
+		one.Mode = source.Copy
+		one.AllTraffic = true
 	case f.Exchange != "":
 		one.Mode = source.Copy
 		one.Exchange = f.Exchange

@@ -171,7 +171,7 @@ func (f configFile) reading(
 	if err := f.known(where, table, append(names, "name")); err != nil {
 		return nil, err
 	}
-	what := []string{"queue", "stream", "super-stream", "exchange"}
+	what := []string{"queue", "stream", "super-stream", "exchange", "traffic"}
 	var args []string
 	for _, key := range names {
 		value, ok := table[key]

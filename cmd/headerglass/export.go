@@ -61,7 +61,7 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 		return c.askForQueue(ctx, std.err, true)
 	}
 	if c.yield(kctx, len(c.Sources) > 0); c.named()+min(len(c.Sources), 1) != 1 {
-		return usageError{"name one source: URL QUEUE, files, or --queue, --dead-letters, --stream or --exchange with --amqp"}
+		return usageError{"name one source: URL QUEUE, files, or --queue, --dead-letters, --stream, --exchange or --traffic with --amqp"}
 	}
 	f, err := c.format()
 	if err != nil {
@@ -87,12 +87,12 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, q sources.Query) error {
 	const largestSeq = 999_999_999 // it is unknown, and decides how wide the numbers in a zip's names are
 	var covered sources.Coverage
-	var unsearched *string // nil for an exchange, which has no end to fall short of
-	if c.Exchange == "" {
+	var unsearched *string // nil for a copy, which has no end to fall short of
+	if !c.endless() {
 		unsearched = new(string)
 	}
 	var cut answer.CutBodies
-	written, endless := 0, c.Exchange != ""
+	written, endless := 0, c.endless()
 	a := answer.Answer{Question: answer.Question{Query: q}}
 	if err := c.write(std, func(w io.Writer) error {
 		file, err := f.Begin(w, export.Selection{
@@ -241,7 +241,7 @@ func (c *exportCmd) write(std stdio, fill func(io.Writer) error) error {
 	if c.Out == "-" {
 		var spool answer.Spool
 		out := bufio.NewWriterSize(std.out, 64<<10)
-		if c.named() > 0 && c.Exchange == "" {
+		if c.named() > 0 && !c.endless() {
 			out.Reset(&spool)
 		}
 		return cmp.Or(fill(out), out.Flush(), spool.Drain(std.out))

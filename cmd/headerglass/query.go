@@ -55,7 +55,7 @@ type queryCmd struct {
 // check says what is wrong with the flags together.
 func (c *queryCmd) check(kctx *kong.Context) error {
 	c.yield(kctx, len(c.Sources) > 0 || typed(kctx, "server"))
-	if !typed(kctx, "server") && (len(c.Sources) > 0 || typed(kctx, "queue", "stream", "exchange", "dead-letters")) {
+	if !typed(kctx, "server") && (len(c.Sources) > 0 || typed(kctx, "queue", "stream", "exchange", "traffic", "dead-letters")) {
 		c.Server = ""
 	}
 	named := c.named() + min(len(c.Sources), 1) + min(len(c.Server), 1)
@@ -64,7 +64,7 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 	case !strings.Contains(",,table,flat,jsonl,csv,", ","+c.Format+","):
 		return usageError{fmt.Sprintf("--format %q is not a format: use table, flat, jsonl or csv", c.Format)}
 	case named != 1:
-		return usageError{"name one source: URL QUEUE, or --queue, --dead-letters, --stream or --exchange with --amqp, or --server URL, or files"}
+		return usageError{"name one source: URL QUEUE, or --queue, --dead-letters, --stream, --exchange or --traffic with --amqp, or --server URL, or files"}
 	case c.By != "" && !c.Failures:
 		return usageError{"--by groups failed messages, so it needs --failures; --top PATH counts the values of all messages"}
 	case c.CompareLive && (!c.Failures || c.By != "" || c.named() == 0):
@@ -73,12 +73,14 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 		return usageError{"--limit must not be negative"}
 	case c.Follow && len(c.Sources) > 0:
 		return usageError{"--follow needs a broker or --server: files get no new messages"}
+	case c.Traffic && (!lists || len(c.Sort) > 0):
+		return usageError{"--traffic has no end, so its messages can only be listed as they arrive; use --limit N or interrupt it"}
 	case c.Exchange != "" && (!lists || len(c.Sort) > 0):
 		return usageError{"--exchange has no end, so its messages can only be listed as they arrive; use --limit N or interrupt it"}
 	case c.Follow && len(c.Sort) > 0:
 		return usageError{"--follow prints messages as they arrive, so it excludes --sort"}
 	}
-	c.Follow = c.Follow || c.Exchange != ""
+	c.Follow = c.Follow || c.endless()
 	return c.checkMode(kctx)
 }
 

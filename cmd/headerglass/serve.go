@@ -37,7 +37,8 @@ type namedFlags struct {
 	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ?, such as orders.*. If a queue's name contains * or ?, put a backslash before that character. Repeatable. See headerglass help sources." sep:"none"`
 	DeadLetters      bool     `help:"Read all non-empty dead-letter queues of the virtual host, one after the other. This needs the management API."`
 	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
-	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
+	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange. The default is #, or the bindings that lead to lasting queues where # would need consent. Repeatable." sep:"none"`
+	Traffic          bool     `help:"Show all traffic of the virtual host: every publication while tracing is on, and otherwise what named exchanges route to lasting queues. This needs the management API."`
 	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
 	SuperStream      []string `placeholder:"NAME" help:"Super stream to read, starting at --offset. Each partition is read as a separate stream. Repeatable." sep:"none"`
 	Share            share    `placeholder:"K/N" help:"Divide the partitions of --super-stream among N instances of headerglass. For example, 2/5 reads every fifth partition, starting with the second."`
@@ -67,8 +68,9 @@ type serveCmd struct {
 }
 
 var (
-	errCopyNeedsManagement = usageError{"--mode copy needs the management API to list the queue's bindings: name it with --management URL"}
-	errStreamCopy          = usageError{"reading a stream takes nothing from its consumers, so it needs no copy: remove --mode copy"}
+	errCopyNeedsManagement    = usageError{"--mode copy needs the management API to list the queue's bindings: name it with --management URL"}
+	errTrafficNeedsManagement = usageError{"--traffic needs the management API to list the bindings: name it with --management URL"}
+	errStreamCopy             = usageError{"reading a stream takes nothing from its consumers, so it needs no copy: remove --mode copy"}
 )
 
 // bounds says which bound is out of bounds.
@@ -102,6 +104,8 @@ func (c *sourceFlags) check() error {
 		}
 	case c.DeadLetters && c.lacksManagement():
 		return errDeadLettersNeedManagement
+	case c.Traffic && c.lacksManagement():
+		return errTrafficNeedsManagement
 	case c.DeadLetters && (c.Mode == "drain" || c.Offset != ""):
 		return usageError{"--dead-letters reads the waiting messages and requeues them, so it excludes --mode drain and --offset"}
 	case c.DeadLetters && c.Mode == "copy":
@@ -118,7 +122,7 @@ func (c *sourceFlags) check() error {
 	case len(queues) == 0 && len(streams) == 0 && c.Mode != "peek" && c.Mode != "copy" && !c.DeadLetters,
 		len(queues)+len(streams) == 0 && c.Offset != "":
 		return usageError{
-			"--mode and --offset do not apply to --exchange, which only copies messages",
+			"--mode and --offset do not apply to --exchange and --traffic, which only copy messages",
 		}
 	case (len(c.StreamFilter) > 0 || c.StreamUnfiltered) && len(streams) == 0:
 		return usageError{"--stream-filter and --stream-unfiltered require a stream: use --stream, or add --offset"}
@@ -142,7 +146,7 @@ func (c *sourceFlags) lacksManagement() bool { return c.Management.value == "" &
 
 // named reports whether the flags say what to read.
 func (c *sourceFlags) named() bool {
-	return c.DeadLetters || len(c.Queue)+len(c.Stream)+len(c.SuperStream)+len(c.Exchange) > 0
+	return c.DeadLetters || c.Traffic || len(c.Queue)+len(c.Stream)+len(c.SuperStream)+len(c.Exchange) > 0
 }
 
 // copiesQueues reports whether the flags ask for the copy of a queue.
@@ -191,6 +195,12 @@ func (c *sourceFlags) readings() (list []supervisor.Spec) {
 		cfg := c.config()
 		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, e, c.Binding
 		list = append(list, c.spec(cfg, e, key))
+	}
+	if c.Traffic {
+		cfg := c.config()
+		cfg.Mode = source.Copy
+		cfg.AllTraffic = true
+		list = append(list, supervisor.Spec{Broker: &cfg, History: c.history()})
 	}
 	return list
 }
@@ -261,7 +271,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	complete := func(f *sourceFlags) {
 		// With --amqp alone, a source that needs the API keeps the exit code that scripts know.
 		mayWait := (f.Management.value == managementAuto || urlInEnv) && !c.ExitOnError
-		if f.DeadLetters || f.copiesQueues() || slices.ContainsFunc(f.Queue, isPattern) {
+		if f.DeadLetters || f.Traffic || f.copiesQueues() || slices.ContainsFunc(f.Queue, isPattern) {
 			f.Management.value = cmp.Or(f.Management.value, managementAuto)
 		}
 		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")

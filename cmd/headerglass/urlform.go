@@ -96,7 +96,7 @@ func (l commandLine) mayContinueSecret(i int) bool {
 }
 
 func (l commandLine) namesSource() bool {
-	return l.has("queue", "stream", "super-stream", "exchange", "dead-letters")
+	return l.has("queue", "stream", "super-stream", "exchange", "traffic", "dead-letters")
 }
 
 // useURLForm tells a command that ends by itself that it was given that form.

@@ -21,6 +21,9 @@ type Copying struct {
 	Tracing bool
 	// TraceOffRequest is as in Bypass, while Tracing is set.
 	TraceOffRequest string
+	// LeftOut is set while the copy has only the bindings that lead to lasting queues. EverLeftOut stays set.
+	LeftOut     *LeftOut
+	EverLeftOut bool
 }
 
 // Sampling describes a source that takes messages from a queue with a consumer, and requeues them at once.

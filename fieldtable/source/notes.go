@@ -18,6 +18,7 @@ const (
 	NoteHeldElsewhere                     // repeats Status.HeldElsewhere
 	NoteUnread                            // why Status.Unread messages wait for ReadBacklog
 	NoteLeftQueue                         // a temporary queue may be left bound; the cure's shell command follows the first ": "
+	NoteLeftOut                           // repeats Copying.LeftOut
 )
 
 // AddNote appends a note of a kind. It changes nothing that s shares with its copies.

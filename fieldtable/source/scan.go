@@ -26,8 +26,10 @@ const (
 	Yield PeekAction = "yield"
 	// AcceptCount accepts RiskRedeliveryCount.
 	AcceptCount PeekAction = "accept"
-	// AcceptCopy answers the CopyQuestion of Following or Sampling with yes.
+	// AcceptCopy answers the CopyQuestion of Following or Sampling with yes, or a LeftOut that Asks.
 	AcceptCopy PeekAction = "copy"
+	// WidenCopy accepts the WiderCost of a LeftOut.
+	WidenCopy PeekAction = "copy-all"
 	// Refresh reads again what is Refreshable, also where that counts as a delivery.
 	Refresh PeekAction = "refresh"
 	// TakeSample samples the queue now.

@@ -11,7 +11,7 @@ func (s Status) OnlySamples() bool { return s.Mode == Peek && s.Sampling != nil 
 // PartialCopy reports whether a copy is known to leave out messages or bindings.
 func (s Status) PartialCopy() bool {
 	c := s.Copying
-	return c != nil && (c.Overflowed || c.Missed > 0 || c.Skipped > 0)
+	return c != nil && (c.Overflowed || c.Missed > 0 || c.Skipped > 0 || c.EverLeftOut)
 }
 
 // MissedEarlier counts the messages that passed unseen, once no more do: usually because tracing is on now.
@@ -22,8 +22,13 @@ func (s Status) MissedEarlier() uint64 {
 	return s.Copying.Missed
 }
 
-// StillMisses is [Unseen.Missed], unless that is only about what was [Status.MissedEarlier].
+// StillMisses is [Unseen.Missed], unless that is only about what was [Status.MissedEarlier], or left out earlier.
 func (s Status) StillMisses() bool {
+	if s.Sources == 0 && s.Copying != nil && s.Copying.LeftOut == nil {
+		now := *s.Copying
+		now.EverLeftOut = false
+		s.Copying = &now
+	}
 	return s.Unseen().Missed && s.MissedEarlier() == 0 && !s.OnlyMissedEarlier
 }
 

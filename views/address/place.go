@@ -105,7 +105,7 @@ func ParsePlaces(values url.Values) (places []source.Place, ok bool) {
 		for i, part := range escaped {
 			var err error
 			parts[i], err = url.PathUnescape(strings.TrimPrefix(part, exchangeMark))
-			if err != nil || (i > 0 && parts[i] == "") { // only the cluster's name may be missing
+			if err != nil || (i > 0 && part == "") { // only the cluster's name may be missing
 				return nil, false
 			}
 		}

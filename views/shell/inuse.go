@@ -26,13 +26,17 @@ func (c conduct) withoutHolding(s source.Status) conduct {
 			c.doing += " Some messages were also read from the queue itself, and requeued." + requeued
 		}
 		c.badge = onlyIf(!seesNoArrivals(s) && !onlyBacklog(s), c.badge) + onlyIf(s.Sampling != nil, ", and samples")
+	case s.AllTraffic != nil:
+		c.badge = "copy of all traffic"
+		c.doing = "A temporary queue receives every publication while tracing is on, and otherwise what named exchanges " +
+			"route to lasting queues. Publishers' confirms then wait for that queue too."
 	case s.Following != nil:
 		c.badge = ""
 		c.doing = "No message is held. Waiting messages are read and requeued at once, which marks them as redelivered. " +
 			"Where the queue's bindings allow it, arrivals are copied instead."
 	}
 
-	if s.Following != nil && s.Copying != nil {
+	if (s.Following != nil || s.AllTraffic != nil) && s.Copying != nil {
 		c.exit = "On exit, the temporary queue is unbound and deleted." +
 			onlyIf(s.Copying.Tracing, " Tracing stays on until rabbitmqctl trace_off is run for this virtual host.")
 	}
@@ -165,15 +169,12 @@ func copyRisk(s source.Status) string {
 
 // withoutRepeats leaves out the notes that tell the log and the API what the page has its own place for.
 func withoutRepeats(s source.Status) []string {
-	if s.Following == nil {
-		return s.Notes
-	}
-
 	shown := map[source.NoteKind]bool{
+		source.NoteLeftOut:       s.NotCopied() != nil,
 		source.NoteBypass:        s.Bypass() != nil,
 		source.NoteMissed:        s.Bypass() != nil || s.MissedEarlier() > 0,
 		source.NoteUnread:        offersBacklog(s),
-		source.NoteHeldElsewhere: !s.Scan.Asking || heldByWorkers(s) > 0,
+		source.NoteHeldElsewhere: s.Following != nil && (!s.Scan.Asking || heldByWorkers(s) > 0),
 	}
 	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return shown[s.NoteKinds[note]] })
 }

@@ -67,9 +67,13 @@ type Config struct {
 	// Queue is what is read. source.Copy without an Exchange copies its bindings, which needs the management API.
 	Queue string
 	// Exchange and Bindings (routing keys) are for source.Copy. No binding: "#", which reaches
-	// everything on a fanout, topic or headers exchange and nothing on a direct one.
-	Exchange string
-	Bindings []string
+	// everything on a fanout, topic or headers exchange and nothing on a direct one. Where that is refused or of no
+	// use, a source that Asks copies the bindings that lead to lasting queues. With KeepsRouting it always begins so.
+	Exchange     string
+	Bindings     []string
+	KeepsRouting bool
+	// AllTraffic makes source.Copy show the whole virtual host, which needs the management API.
+	AllTraffic bool
 	// CopyMaxLength and CopyMaxBytes bound the copy's queue on the broker, in messages and body
 	// bytes; its oldest messages are dropped.
 	CopyMaxLength, CopyMaxBytes int64
@@ -174,12 +178,16 @@ type Config struct {
 
 	lasting bool // for tests whose broker cannot tell that its queue is not auto-delete
 
-	refusals *refusals.Store // set by complete
+	refusals   *refusals.Store // set by complete
+	namesNoKey bool            // the same: Bindings was empty
 
 	sharesWith *Consumer // of a private queue: the reader of the queue, which has loaded the history
 	// traceSuffices lets the copy of a queue run although none of its bindings can be copied.
 	traceSuffices bool
 }
+
+// listsBindings reports whether a copy cannot begin without the management API.
+func (cfg *Config) listsBindings() bool { return cfg.copiesQueue() || cfg.AllTraffic }
 
 // copiesQueue reports whether a copy takes its bindings from Queue.
 func (cfg *Config) copiesQueue() bool {

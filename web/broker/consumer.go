@@ -56,6 +56,7 @@ type Consumer struct {
 	left     leftMarks
 	// copyHistory belongs to the copier of the open connection.
 	copyHistory copyHistory
+	consent     routedConsent
 	// delivered belongs to Run, and to the reader goroutine of the one connection that Run has
 	// open.
 	delivered *delivered
@@ -167,6 +168,7 @@ func (cfg *Config) complete() error {
 	}
 	if len(cfg.Bindings) == 0 {
 		cfg.Bindings = []string{"#"}
+		cfg.namesNoKey = true
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -203,7 +205,9 @@ func (cfg *Config) complete() error {
 		return errors.New("no queue is given")
 	case len(cfg.Queue) > maxName || len(cfg.Exchange) > maxName:
 		return fmt.Errorf("a queue or exchange name is limited to %d bytes", maxName)
-	case cfg.Mode == source.Copy && cfg.Exchange == "" && cfg.Queue == "":
+	case cfg.AllTraffic && (cfg.Mode != source.Copy || cfg.Exchange != "" || cfg.Queue != ""):
+		return errors.New("all traffic is a copy, and excludes a queue and an exchange")
+	case cfg.Mode == source.Copy && cfg.Exchange == "" && cfg.Queue == "" && !cfg.AllTraffic:
 		return errors.New("no exchange is given to copy from: the default exchange cannot be bound to")
 	case cfg.Mode == source.Drain && !cfg.AcceptLoss && cfg.History == nil:
 		return errors.New(remedied(

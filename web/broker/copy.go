@@ -17,7 +17,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
-// copier keeps the private queue of one session bound: with the configured keys, or as another queue is. It belongs to
+// copier keeps the private queue of one session bound: with the configured keys, or as other queues are. It belongs to
 // the session's goroutine, except between watch and end.
 type copier struct {
 	s    *session
@@ -49,6 +49,9 @@ type copier struct {
 	wake       chan struct{} // asks for a check now
 	history    *copyHistory
 	earlier    copyHistory // as the session found it
+
+	mayWiden    bool      // a routed copy may take "#" once the user agrees
+	tracedSince time.Time // as in source.AllTraffic
 }
 
 // gatherCopy learns the facts, declares the copy's queue and plans its bindings. The queue gets no message until start.
@@ -64,6 +67,8 @@ func (s *session) gatherCopy() *Error {
 	gather := k.gatherExchange
 	if c.cfg.copiesQueue() {
 		gather = k.gatherQueue
+	} else if c.cfg.AllTraffic {
+		gather = k.gatherTraffic
 	}
 	e := gather()
 
@@ -78,11 +83,20 @@ func (k *copier) learn(m management.Facts) {
 	b := k.s.broker()
 	x := &k.facts.Exchange
 
+	if k.cfg.AllTraffic {
+		k.learnTraffic(m)
+		return
+	}
 	if !k.cfg.copiesQueue() {
 		deadLetters := x.CopyDeadLetters
 		*x = m.ExchangeFacts(k.cfg.Exchange, k.s.queue, b)
 		x.CopyDeadLetters = deadLetters
+		k.facts.Name = k.cfg.Exchange
+		k.facts.Bindings = k.cfg.Bindings
+
+		previous := k.plan
 		k.plan = copyplan.OfExchange(k.cfg.Exchange, k.cfg.Bindings, x.Type)
+		k.chooseRouted(m, previous)
 		return
 	}
 
@@ -106,10 +120,7 @@ func (k *copier) gatherQueue() *Error {
 		return e
 	}
 
-	if e := k.declareQueue(); e != nil {
-		if e.Kind == KindAccess && !k.s.conn.IsClosed() { // a limit closes the connection
-			return k.cannotCopy(KindAccess, "this user has no permission to declare a temporary queue (amq.gen-…)")
-		}
+	if e := k.declareOrExplain(); e != nil {
 		return e
 	}
 
@@ -117,6 +128,14 @@ func (k *copier) gatherQueue() *Error {
 		return e
 	}
 	return k.requireBinding()
+}
+
+func (k *copier) declareOrExplain() *Error {
+	e := k.declareQueue()
+	if e != nil && e.Kind == KindAccess && !k.s.conn.IsClosed() { // a limit closes the connection
+		return k.cannotCopy(KindAccess, "this user has no permission to declare a temporary queue (amq.gen-…)")
+	}
+	return e
 }
 
 func (k *copier) cannotCopy(kind source.ErrorKind, reason string) *Error {
@@ -134,7 +153,6 @@ func (k *copier) unlisted(err error) *Error {
 
 func (k *copier) gatherExchange() *Error {
 	s := k.s
-	k.facts.Name, k.facts.Bindings = k.cfg.Exchange, k.cfg.Bindings
 	if _, e := s.permitted(func() error {
 		return s.ch.ExchangeDeclarePassive(k.cfg.Exchange, "", false, false, false, false, nil)
 	}); e != nil {
@@ -150,32 +168,36 @@ func (k *copier) gatherExchange() *Error {
 	return k.declareQueue()
 }
 
-// check runs the preflight check. If the user may accept what it refuses, a follower's copy goes on without the
-// queue's bindings.
+// check runs the preflight check. If the user may accept what it refuses, a follower's copy and a routed one
+// go on without those bindings.
 func (k *copier) check() *Error {
 	c := k.s.c
-	askable := []source.Risk{source.RiskAlternate, source.RiskAtLeastOnce}
+	askable := windowRisks()
 	if c.copyAccepted.Swap(false) {
 		c.accept(askable...)
 	}
 
 	facts := k.facts
+	asks := k.cfg.traceSuffices || facts.Routed
 	var texts []string
-	for _, finding := range preflight.Decide(&facts, k.cfg.Accept, k.cfg.Remedies.forRisk).Findings {
-		if k.cfg.traceSuffices && finding.Verdict == source.Refuse && slices.Contains(askable, finding.Risk) {
+	for _, finding := range preflight.Decide(&facts, k.accepted(), k.cfg.Remedies.forRisk).Findings {
+		if asks && finding.Verdict == source.Refuse && slices.Contains(askable, finding.Risk) {
 			texts = append(texts, finding.Text)
 			facts.Exchange.Alternate = no
 			facts.Exchange.AtLeastOnce.Answer = no
 		}
 	}
 	k.question = strings.Join(texts, " ")
-	return c.check(&facts)
+	return c.checkAccepting(&facts, k.accepted())
 }
 
 // wanted returns the bindings to have now.
 func (k *copier) wanted() copyplan.Plan {
 	if k.question != "" {
 		return nil
+	}
+	if k.firehoseSuffices() {
+		return k.plan[:1]
 	}
 	return k.plan.Usable()
 }

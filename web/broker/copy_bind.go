@@ -148,8 +148,11 @@ func (k *copier) probeRights() *Error {
 
 // bindPlan adds the bindings that the copy's queue lacks.
 func (k *copier) bindPlan(ctx context.Context) *Error {
+	routed := k.facts.Routed || k.cfg.AllTraffic
+	onlyFirehose := k.firehoseSuffices()
+
 	for _, b := range k.wanted() {
-		if !k.lacks(b) || ctx.Err() != nil {
+		if !k.lacks(b) || b.Denied || ctx.Err() != nil {
 			continue
 		}
 
@@ -157,13 +160,19 @@ func (k *copier) bindPlan(ctx context.Context) *Error {
 		case err == nil:
 			k.bound[b.ID] = b
 			k.boundAt = k.s.c.now()
-		case !k.cfg.copiesQueue(), k.s.conn.IsClosed():
+		case !k.cfg.copiesQueue() && !routed, k.s.conn.IsClosed():
 			return k.bindFailed(err)
+		case isReply(err, amqp.AccessRefused) && routed:
+			k.plan.DenyExchange(b, err)
 		case isReply(err, amqp.AccessRefused):
 			b.Deny(err)
 		case !isReply(err, amqp.NotFound): // a deleted exchange leaves the plan at the next check
 			b.Skip = fmt.Sprintf("the broker refused to bind to exchange %q with key %q", b.Exchange, b.Key)
 		}
+	}
+
+	if onlyFirehose && !k.firehoseSuffices() { // it was refused
+		return k.bindPlan(ctx)
 	}
 	return k.requireBinding()
 }
@@ -184,7 +193,7 @@ func (k *copier) requireBinding() *Error {
 	}
 
 	kind := KindConfig
-	if slices.ContainsFunc(k.plan, func(b *copyplan.Binding) bool { return b.Denied }) {
+	if slices.ContainsFunc(k.plan, isDenied) {
 		kind = KindAccess
 	}
 	return k.cannotCopy(kind, k.plan.BlindSpots())

@@ -80,7 +80,7 @@ func (n guardedNames) delete(ch *amqp.Channel) error {
 // because some such plugins cannot route to an exchange.
 func (k *copier) mayGuard(n guardedNames) bool {
 	picksOne := preflight.RoutesToOneQueue(k.facts.Exchange.Type) != no
-	if k.cfg.copiesQueue() {
+	if k.cfg.listsBindings() {
 		picksOne = slices.Contains(k.cfg.Accept, source.RiskExchangeType)
 	}
 

@@ -252,6 +252,9 @@ func (k *copier) attempt(request func(*amqp.Channel) error) (done bool, e *Error
 func (k *copier) adopt(name string) {
 	k.s.queue = name
 	k.declared = true
+	if traces, is := k.s.sink.store.(*traceDeduplicator); is {
+		traces.queue.Store(&name)
+	}
 	if claim := k.s.c.claims.queue; claim != nil {
 		claim.Declared(name)
 	}

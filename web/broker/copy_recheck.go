@@ -11,7 +11,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/broker/internal/copyplan"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
@@ -58,7 +57,7 @@ func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot, pro
 	k.trouble = ""
 	*probe = existenceProbe{}
 	if k.s.transport.raw.Rescoped() { // the new token may allow them
-		k.plan = slices.DeleteFunc(k.plan, func(b *copyplan.Binding) bool { return b.Denied })
+		k.plan = slices.DeleteFunc(k.plan, isDenied)
 	}
 	couldDivert := k.mayDivert()
 	k.learn(m)
@@ -94,8 +93,12 @@ func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot, pro
 func (k *copier) unbindRemoved(ctx context.Context, couldDivert bool) *Error {
 	removed, e := k.unbindExcept(ctx, k.wanted())
 	if removed > 0 && couldDivert {
-		k.history.diverted = fmt.Sprintf("Queue %q lost a binding %s. In that time the copy may have taken messages "+
-			"from an alternate exchange, or dead letters that would have waited for a route.", k.cfg.Queue, k.window())
+		loser := fmt.Sprintf("Exchange %q", k.cfg.Exchange)
+		if k.cfg.copiesQueue() {
+			loser = fmt.Sprintf("Queue %q", k.cfg.Queue)
+		}
+		k.history.diverted = fmt.Sprintf("%s lost a binding %s. In that time the copy may have taken messages "+
+			"from an alternate exchange, or dead letters that would have waited for a route.", loser, k.window())
 	}
 	return e
 }
@@ -109,7 +112,7 @@ func (k *copier) window() string {
 // mayDivert reports whether the copy is harmless only while an application's binding exists.
 func (k *copier) mayDivert() bool {
 	x := k.facts.Exchange
-	if k.cfg.copiesQueue() {
+	if k.cfg.copiesQueue() || k.facts.Routed {
 		return x.Alternate != no || x.AtLeastOnce.Answer != no
 	}
 	return (x.Alternate == yes && !slices.Contains(k.cfg.Accept, source.RiskAlternate)) ||

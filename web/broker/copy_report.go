@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -14,6 +15,8 @@ import (
 type copyHistory struct {
 	dropped  uint64
 	diverted string // a note
+	// leftOut is set once a routed copy has run, and so has missed messages.
+	leftOut bool
 
 	failedDeclares int          // of a durable queue, in a row
 	beganAgain     bool         // the last session has ended for a safer kind of queue
@@ -39,6 +42,8 @@ type copyReport struct {
 	notes      []string
 	dropped    uint64
 	whileEmpty string // a note that the first message disproves
+	// tracedSince is as in source.AllTraffic, but takes no account of dropped messages.
+	tracedSince time.Time
 
 	// The rest is for a follower.
 	private           string // the name of the copy's queue
@@ -65,12 +70,20 @@ func (k *copier) report() {
 	switch {
 	case k.cfg.copiesQueue():
 		k.reportQueue(&r)
+	case k.cfg.AllTraffic:
+		k.reportTraffic(&r)
+	case k.facts.Routed:
+		k.reportRouted(&r)
 	case k.cfg.Exchange != traceExchange:
 	case k.managed.Tracing == no:
 		r.notes = append(r.notes, fmt.Sprintf("Tracing is off in vhost %q. %s", vhost, switchOn))
 	case k.managed.Tracing == unknown:
 		r.whileEmpty = "Nothing has arrived, and only the management API can tell whether tracing is off. " + switchOn
 	}
+
+	// Until a message is stored, the source has as good as just begun.
+	k.history.leftOut = r.LeftOut != nil || (k.history.leftOut && k.s.c.counts.stored.Load() > 0)
+	r.EverLeftOut = k.history.leftOut
 	k.s.c.status.copying(&r)
 }
 
@@ -107,8 +120,17 @@ func (t *tracker) boundCopy() copyReport {
 	return *t.copy
 }
 
-// describe adds the report to a status. full says that the copy's queue was seen at its length limit.
-func (r *copyReport) describe(s *source.Status, c *Consumer, full bool) {
+// describe adds the report to a status. lostAt is when the copy's queue was last seen at its length limit, or
+// to have dropped messages.
+func (r *copyReport) describe(s *source.Status, c *Consumer, lostAt time.Time) {
+	full := !lostAt.IsZero()
+	if s.AllTraffic != nil {
+		r.describeTraffic(s, lostAt)
+	}
+	if r.LeftOut != nil {
+		s.AddNote(source.NoteLeftOut, leftOutNote(r.LeftOut))
+	}
+
 	s.Copying = new(r.Copying)
 	s.Copying.Overflowed = full || r.dropped > 0
 	s.Notes = append(s.Notes, r.notes...)
@@ -125,4 +147,15 @@ func (r *copyReport) describe(s *source.Status, c *Consumer, full bool) {
 		s.Notes = append(s.Notes, "The copy fell behind: its temporary queue reached its length limit, where the oldest messages are dropped. "+
 			"Other queues are not affected.")
 	}
+}
+
+// leftOutNote is for the log and the API, which have no place for the offers.
+func leftOutNote(left *source.LeftOut) string {
+	switch {
+	case left.Tracing == nil:
+		return left.Text
+	case left.Tracing.NoTrace != "":
+		return left.Text + " " + left.Tracing.NoTrace
+	}
+	return left.Text + " To see those too, an administrator runs: " + strings.Join(left.Tracing.TraceOn, "; ")
 }

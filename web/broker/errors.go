@@ -92,6 +92,9 @@ func explain(socket *dial.Socket, subject string, err error) *Error {
 
 // target names what is read.
 func (c *Consumer) target() string {
+	if c.cfg.AllTraffic {
+		return fmt.Sprintf("the traffic of virtual host %q", c.dialer.VHost())
+	}
 	if c.cfg.Mode == source.Copy && !c.cfg.copiesQueue() {
 		return fmt.Sprintf("exchange %q", c.cfg.Exchange)
 	}

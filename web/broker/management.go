@@ -124,17 +124,17 @@ func (c *Consumer) subject(private string) management.Subject {
 	if c.initial.copiesQueue() {
 		return management.Subject{Queue: c.cfg.Queue, Private: private}
 	}
-	return management.Subject{Exchange: c.cfg.Exchange, Private: private}
+	return management.Subject{Exchange: c.cfg.Exchange, Private: private, AllBindings: c.cfg.AllTraffic}
 }
 
 // ask queries the management API, if there is one, about the queue or exchange.
 func (c *Consumer) ask(ctx context.Context) (m management.Facts) {
-	if c.cfg.copiesQueue() && !c.cfg.traceSuffices {
+	if c.cfg.listsBindings() && !c.cfg.traceSuffices {
 		c.host.api.Seek(ctx)
 	}
 
 	switch api := c.api(); {
-	case api == nil && c.cfg.copiesQueue():
+	case api == nil && c.cfg.listsBindings():
 		m.Err = fmt.Errorf("only the management API lists its bindings (%w)", c.host.api.Missing())
 		return m
 	case api == nil:

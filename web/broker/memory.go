@@ -100,6 +100,11 @@ func (m *memoryStore) commit(tag uint64, redelivered bool) {
 	m.sink.counts.stored.Add(1)
 }
 
+func (m *memoryStore) skip(tag uint64) {
+	m.abort()
+	m.sink.dealt(tag)
+}
+
 func (m *memoryStore) abort() {
 	if !m.place.skipped() {
 		m.writer.Abort()

@@ -149,6 +149,9 @@ func (c *Consumer) Peek(action source.PeekAction) error {
 	if taken, err := c.follower.request(action); taken {
 		return err
 	}
+	if c.initial.Mode == source.Copy && (action == source.AcceptCopy || action == source.WidenCopy) {
+		return c.consentToCopy(action)
+	}
 	offer, sc := c.Status().Scan, c.scan
 	sc.mu.Lock()
 	defer sc.mu.Unlock()

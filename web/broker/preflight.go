@@ -29,8 +29,10 @@ const (
 func answerOf(b bool) answer { return routing.AnswerOf(b) }
 
 // check runs the preflight check, publishes its result, and returns the refusal, if any.
-func (c *Consumer) check(f *preflight.Facts) *Error {
-	result := preflight.Decide(f, c.cfg.Accept, c.cfg.Remedies.forRisk)
+func (c *Consumer) check(f *preflight.Facts) *Error { return c.checkAccepting(f, c.cfg.Accept) }
+
+func (c *Consumer) checkAccepting(f *preflight.Facts, accepted []source.Risk) *Error {
+	result := preflight.Decide(f, accepted, c.cfg.Remedies.forRisk)
 	c.status.preflight(result)
 	if result.Verdict != source.Refuse {
 		return nil

@@ -112,6 +112,11 @@ func (sp *recorder) end(tag uint64, redelivered bool) {
 	sp.record = nil
 }
 
+func (sp *recorder) skip(tag uint64) {
+	sp.abort()
+	sp.end(tag, false)
+}
+
 // offer takes a delivery. Drain does not wait for that: the broker then sends less at once. Where
 // the broker would count what is given back, or would send it again for nothing, there is some
 // patience.

@@ -117,10 +117,15 @@ func newSink(c *Consumer) *sink {
 	if c.cfg.Mode == source.Peek && !c.cfg.readsOnce() {
 		s.recount = c.recount
 	}
+	var kept skippingStore
 	if c.cfg.History != nil {
-		s.store = newRecorder(c, s)
+		kept = newRecorder(c, s)
 	} else {
-		s.store = newMemoryStore(c, s)
+		kept = newMemoryStore(c, s)
+	}
+	s.store = kept
+	if c.cfg.AllTraffic {
+		s.store = &traceDeduplicator{skippingStore: kept}
 	}
 	if c.cfg.copiesQueue() {
 		s.traces = &traceUnwrapper{key: traceKey(c.cfg.Queue), tag: []byte(source.TraceConsumerTag)}

@@ -32,8 +32,8 @@ type tracker struct {
 	notes    []string
 	waits    bool // see standby
 
-	copy     *copyReport // nil until a copy is bound
-	copyFull bool        // its queue was seen at its length limit
+	copy       *copyReport // nil until a copy is bound
+	copyLostAt time.Time   // when its queue was last seen at its length limit, or to have dropped messages
 
 	releaseNote   release
 	elsewhereNote string
@@ -58,6 +58,10 @@ func newTracker(c *Consumer) *tracker {
 	if c.cfg.Mode == source.Copy {
 		t.s.Name = cmp.Or(c.cfg.Exchange, c.cfg.Queue)
 		t.s.Queue = ""
+	}
+	if c.cfg.AllTraffic {
+		t.s.Name = source.AllTrafficName
+		t.s.AllTraffic = &source.AllTraffic{}
 	}
 	return t
 }
@@ -160,6 +164,9 @@ func (t *tracker) copying(r *copyReport) {
 	defer t.mu.Unlock()
 	before := cmp.Or(t.copy, &copyReport{})
 	t.copy = r
+	if r.dropped > before.dropped {
+		t.copyLostAt = t.c.now()
+	}
 
 	// Counts keep rising, so each is logged only when it first appears.
 	news := copyReport{Copying: r.Copying, notes: r.notes}
@@ -168,9 +175,9 @@ func (t *tracker) copying(r *copyReport) {
 	}
 
 	var s source.Status
-	news.describe(&s, t.c, false)
+	news.describe(&s, t.c, time.Time{})
 	for _, note := range s.Notes {
-		if !slices.Contains(before.notes, note) {
+		if !slices.Contains(before.notes, note) && (before.LeftOut == nil || note != leftOutNote(before.LeftOut)) {
 			t.log.Warn(note)
 		}
 	}
@@ -471,7 +478,7 @@ func (t *tracker) snapshot() source.Status {
 	}
 	s.Notes = append(s.Notes, t.notes...)
 	if t.copy != nil {
-		t.copy.describe(&s, t.c, t.copyFull)
+		t.copy.describe(&s, t.c, t.copyLostAt)
 	}
 	t.describeRead(&s)
 	if s.Released && t.releaseNote != releasedAsAsked { // which ReadAt says

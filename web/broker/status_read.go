@@ -199,7 +199,7 @@ func (t *tracker) observed(o observation) {
 	t.s.Consumers = uint64(max(o.others, 0))
 	t.s.ObservedAt = t.c.now()
 	if t.s.Mode == source.Copy && int64(o.ready) >= t.c.cfg.CopyMaxLength {
-		t.copyFull = true
+		t.copyLostAt = t.s.ObservedAt
 	}
 
 	held, acknowledged, _ := t.c.counts.deliveries(t.c.current.Load())

@@ -202,7 +202,7 @@ func (c *Consumer) undeliverable(cause *Error, final bool) *Error {
 	if c.cfg.Mode == source.Copy {
 		where, past = "a message copied from "+c.target(), c.cfg.Remedies.Binding
 	}
-	if c.cfg.copiesQueue() { // its bindings are not the user's to choose
+	if c.cfg.listsBindings() { // its bindings are not the user's to choose
 		past = ""
 	}
 	then := ""

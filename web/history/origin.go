@@ -12,8 +12,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// Origin identifies a source: a broker, a virtual host, and a queue or an exchange. A relay has a
-// broker only.
+// Origin identifies a source: a broker, a virtual host, and a queue or an exchange. All traffic has
+// neither of those two, and a relay has a broker only.
 type Origin struct {
 	// Nodes are the broker's addresses as host:port. Two origins that have a node in common are at
 	// the same broker, so the node list of a cluster can change.
@@ -39,6 +39,8 @@ func (o Origin) String() string {
 		return fmt.Sprintf("queue %q in virtual host %q at %s", o.Queue, o.VHost, at)
 	case o.Exchange != "":
 		return fmt.Sprintf("exchange %q in virtual host %q at %s", o.Exchange, o.VHost, at)
+	case o.VHost != "":
+		return fmt.Sprintf("the traffic of virtual host %q at %s", o.VHost, at)
 	}
 	return "the relay to " + at
 }

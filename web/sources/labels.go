@@ -9,6 +9,9 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
+// AllTraffic is the name of a source that copies a whole virtual host.
+const AllTraffic = "all-traffic"
+
 // nameSuffix ends the name of a source whose plain name was taken.
 var nameSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
 
@@ -106,6 +109,10 @@ func (s spread) qualifier(p source.Place) (text string) {
 
 // label has no suffix, since a qualifier tells the source from its namesakes.
 func (m *member) label() string {
+	if m.Place.IsAllTraffic() && strings.HasPrefix(m.Name, AllTraffic) {
+		return m.Place.Title()
+	}
+
 	original := m.Place.Name
 	if original == "" && m.OfQueue {
 		original = m.Archive.Origin().Queue

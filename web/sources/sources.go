@@ -10,6 +10,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -243,8 +244,9 @@ func (s *Set) Peek(name string, action source.PeekAction) error {
 	if action == source.Refresh {
 		return s.refresh(name)
 	}
-	// These can mark a worker's messages, and the page names that cost for one queue at a time.
-	if (action == source.ReadBacklog || action == source.MarkUnused) && name == "" && len(s.Names()) > 1 {
+	// These can mark a worker's messages or change routing, and the page names that cost for one source at a time.
+	costs := slices.Contains([]source.PeekAction{source.ReadBacklog, source.MarkUnused, source.AcceptCopy, source.WidenCopy}, action)
+	if costs && name == "" && len(s.Names()) > 1 {
 		return errors.New("choose one source")
 	}
 	err := errors.New("no source of this name peeks")

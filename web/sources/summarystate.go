@@ -107,13 +107,14 @@ func summarizeTraffic(sum *source.Status, all []Named) {
 		} else if one.Unseen().Bypassed && !one.PartialCopy() {
 			bypassed = append(bypassed, one.shown())
 		}
-		if one.PartialCopy() && one.MissedEarlier() == 0 {
+		if one.PartialCopy() && one.StillMisses() {
 			partial = append(partial, one.shown())
 		}
 		if one.PartialCopy() {
 			sum.Copying = &copies
 			copies.Skipped += one.Copying.Skipped
 			copies.Missed += one.Copying.Missed
+			copies.EverLeftOut = copies.EverLeftOut || one.Copying.EverLeftOut
 			copies.Overflowed = copies.Overflowed || one.Copying.Overflowed
 		}
 	}

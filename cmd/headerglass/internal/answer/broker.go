@@ -50,6 +50,9 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	defer stop()
 	b := &batcher{stop: stop}
 	b.batch.Origin = archive.Origin{Source: cmp.Or(r.source, sources.Name(cmp.Or(r.Config.Queue, r.Config.Exchange))), Queue: r.Config.Queue, Contract: r.Contract}
+	if r.Config.AllTraffic {
+		b.batch.Origin.Source = sources.AllTraffic
+	}
 	b.batch.Redact = r.Redact
 	// What has arrived is answered after an interrupt too.
 	b.visit = func(v sources.View) error { return r.Visit(context.WithoutCancel(ctx), v) }

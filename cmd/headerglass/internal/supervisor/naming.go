@@ -34,7 +34,7 @@ func placeOf(cfg *broker.Config) source.Place {
 		Hosts:    strings.Join(slices.Sorted(slices.Values(origin.Nodes)), ","),
 		VHost:    origin.VHost,
 		Name:     cmp.Or(origin.Queue, origin.Exchange),
-		Exchange: origin.Exchange != "",
+		Exchange: origin.Exchange != "" || (cfg.AllTraffic && origin.VHost != ""),
 	}
 }
 
@@ -67,6 +67,8 @@ func (s Spec) identity() (history.Origin, error) {
 // derivedName returns the name that follows from what the source reads.
 func (s Spec) derivedName() string {
 	switch {
+	case s.Broker != nil && s.Broker.AllTraffic:
+		return sources.AllTraffic
 	case s.Broker != nil && copiesExchange(s.Broker):
 		return sources.Name(s.Broker.Exchange)
 	case s.Broker != nil:
@@ -87,6 +89,9 @@ func (s Spec) hasOwnName() bool { return s.wantedName() != s.derivedName() }
 // distinct refuses two broker sources of one name, unless a suffix tells them apart.
 func distinct(specs []Spec) error {
 	what := func(s Spec) string {
+		if s.Broker.AllTraffic {
+			return "all traffic"
+		}
 		if copiesExchange(s.Broker) {
 			return fmt.Sprintf("exchange %q", s.Broker.Exchange)
 		}

@@ -27,6 +27,8 @@ type Binding struct {
 	Skip string // why it is not bound; empty if it can be
 	// Denied is set if the broker has refused it. It is not tried again, since each refusal is logged there.
 	Denied bool
+	// overLimit is set if only the size of the plan has it skipped.
+	overLimit bool
 }
 
 // ID tells the bindings of one queue apart.
@@ -47,24 +49,31 @@ func OfExchange(exchange string, keys []string, kind string) (plan Plan) {
 
 // OfQueue copies the bindings of a queue, and keeps what the previous plan has found out about each.
 func OfQueue(accepted []source.Risk, m management.Facts, previous Plan) (plan Plan) {
-	planned := map[ID]*Binding{}
-	for _, b := range previous {
-		planned[b.ID] = b
-	}
-
+	planned := previous.byID()
 	for _, listed := range m.Bindings {
 		id := ID{listed.Source, listed.Key, listed.PropertiesKey}
 		exchange, _ := m.Topology.Routes().Exchange(id.Exchange)
-		kind := exchange.Type
-
-		b := planned[id]
-		if b == nil || b.kind != kind {
-			b = &Binding{ID: id, kind: kind}
-			b.Args, b.Skip = copyArguments(accepted, listed, kind)
-		}
-		plan = append(plan, b)
+		plan = append(plan, twinOf(id, listed, exchange.Type, accepted, planned))
 	}
 	return plan
+}
+
+func (p Plan) byID() map[ID]*Binding {
+	planned := map[ID]*Binding{}
+	for _, b := range p {
+		planned[b.ID] = b
+	}
+	return planned
+}
+
+// twinOf returns a binding with the arguments of a listed one. kind is the type of its exchange.
+func twinOf(id ID, listed management.Binding, kind string, accepted []source.Risk, previous map[ID]*Binding) *Binding {
+	b := previous[id]
+	if b == nil || b.kind != kind || b.overLimit {
+		b = &Binding{ID: id, kind: kind}
+		b.Args, b.Skip = copyArguments(accepted, listed, kind)
+	}
+	return b
 }
 
 // copyArguments returns the arguments to bind with, or why the binding must be skipped.
@@ -92,6 +101,21 @@ func (b *Binding) Deny(refusal error) {
 	b.Skip = fmt.Sprintf("this user has no permission to bind to exchange %q with key %q", b.Exchange, b.Key)
 	if dial.RefusesTopic(refusal) {
 		b.Skip = fmt.Sprintf("this user has no topic permission to read key %q from exchange %q %s", b.Key, b.Exchange, dial.TopicScopeHint)
+	}
+}
+
+// DenyExchange is Deny for a routed plan. It spares the broker's log a refusal for each other key of the exchange.
+func (p Plan) DenyExchange(refused *Binding, refusal error) {
+	if dial.RefusesTopic(refusal) {
+		refused.Deny(refusal)
+		return
+	}
+
+	for _, b := range p {
+		if b.Exchange == refused.Exchange {
+			b.Denied = true
+			b.Skip = fmt.Sprintf("this user may not read exchange %q", b.Exchange)
+		}
 	}
 }
 

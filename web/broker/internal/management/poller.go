@@ -35,8 +35,11 @@ type Poller struct {
 	latest  *Snapshot
 }
 
-// Subject is what a source wants to know about: a queue or an exchange, and its temporary queue if it has one.
-type Subject struct{ Queue, Exchange, Private string }
+// Subject is what a source wants to know about: a queue, an exchange or all bindings, and its temporary queue if it has one.
+type Subject struct {
+	Queue, Exchange, Private string
+	AllBindings              bool
+}
 
 // Watch keeps a Subject in the snapshots until Close. It belongs to one goroutine.
 type Watch struct {

@@ -54,6 +54,9 @@ func (s *Snapshot) Facts(subject Subject) Facts {
 			facts.Err = errors.New("the management API does not list exchanges")
 		}
 	}
+	if subject.AllBindings {
+		facts = Facts{Bindings: s.topology.Listing.bindings, Err: s.topology.err}
+	}
 	// A proxy that changes the path gets RabbitMQ's own 404, but for everything.
 	if missing, is := errors.AsType[NotListedError](facts.Err); is && s.policies == nil {
 		facts.Err = requestError{StrayNotFoundError(missing)}

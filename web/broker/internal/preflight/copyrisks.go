@@ -14,10 +14,19 @@ import (
 
 const JMSTopicExchange = "x-jms-topic"
 
-// copyRiskRules is the table of risks for the copy of a queue, which never widens routing, or of an exchange.
-func copyRiskRules(ofQueue bool) []riskRule {
+// copyRiskRules is the table of risks for each kind of copy. Only that of an exchange with keys of its own widens routing.
+func copyRiskRules(f *Facts) []riskRule {
 	copies := []source.Mode{source.Copy}
-	if ofQueue {
+	switch {
+	case f.AllTraffic:
+		return []riskRule{{source.RiskCopyDeadLetters, copies, copyDeadLettersRisk}}
+	case f.Routed:
+		return []riskRule{
+			{source.RiskAlternate, copies, routedAlternateRisk},
+			{source.RiskAtLeastOnce, copies, routedAtLeastOnceRisk},
+			{source.RiskCopyDeadLetters, copies, copyDeadLettersRisk},
+		}
+	case f.CopiesQueue:
 		return []riskRule{
 			{source.RiskAlternate, copies, queueAlternateRisk},
 			{source.RiskAtLeastOnce, copies, queueAtLeastOnceRisk},
@@ -71,6 +80,29 @@ func queueAtLeastOnceRisk(f *Facts) source.Finding {
 	}
 	return known(f.windowVerdict(), "Queue %q can receive at-least-once dead letters from queue %q. "+
 		"If its binding is removed, %s", f.Name, f.Exchange.AtLeastOnce.Name, atLeastOnceWindow)
+}
+
+func routedAlternateRisk(f *Facts) source.Finding {
+	switch f.Exchange.Alternate {
+	case routing.No:
+		return source.Finding{}
+	case routing.Unknown:
+		return unchecked(source.Refuse, "whether exchange %q has an alternate exchange. "+
+			"If it has, and a binding is removed, %s", f.Name, alternateWindow)
+	}
+	return known(source.Refuse, "Exchange %q has an alternate exchange. If a binding is removed, %s", f.Exchange.AlternateOf, alternateWindow)
+}
+
+func routedAtLeastOnceRisk(f *Facts) source.Finding {
+	switch from := f.Exchange.AtLeastOnce; from.Answer {
+	case routing.Yes:
+		return known(source.Refuse, "Exchange %q receives at-least-once dead letters from queue %q. "+
+			"If a binding is removed, %s", f.Name, from.Name, atLeastOnceWindow)
+	case routing.Unknown:
+		return unchecked(source.Refuse, "whether exchange %q receives at-least-once dead letters. "+
+			"If it does, and a binding is removed, %s", f.Name, atLeastOnceWindow)
+	}
+	return source.Finding{}
 }
 
 func atLeastOnceRisk(f *Facts) source.Finding {
@@ -185,7 +217,7 @@ func mandatoryRisk(f *Facts) source.Finding {
 // widensRouting reports whether the copy's bindings may match a message that no queue receives now.
 func (f *Facts) widensRouting() bool {
 	x := f.Exchange
-	if fedByBroker(f.Name) {
+	if FedByBroker(f.Name) {
 		return false
 	}
 	return slices.ContainsFunc(f.Bindings, func(key string) bool {
@@ -193,8 +225,8 @@ func (f *Facts) widensRouting() bool {
 	})
 }
 
-// fedByBroker reports whether an exchange is the firehose, or another to which only RabbitMQ itself publishes.
-func fedByBroker(exchange string) bool { return strings.HasPrefix(exchange, "amq.rabbitmq.") }
+// FedByBroker reports whether an exchange is the firehose, or another to which only RabbitMQ itself publishes.
+func FedByBroker(exchange string) bool { return strings.HasPrefix(exchange, "amq.rabbitmq.") }
 
 // offerKeys lists the keys that can be bound without changing what is routable.
 func (x Exchange) offerKeys() string {

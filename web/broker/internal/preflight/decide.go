@@ -13,7 +13,7 @@ import (
 func Decide(f *Facts, accepted []source.Risk, remedyFor func(source.Risk) string) source.Preflight {
 	result := source.Preflight{Verdict: source.Proceed}
 	var reasons, steps []string
-	for _, rule := range slices.Concat(riskRules(), copyRiskRules(f.CopiesQueue)) {
+	for _, rule := range slices.Concat(riskRules(), copyRiskRules(f)) {
 		if !slices.Contains(rule.modes, f.Mode) {
 			continue
 		}

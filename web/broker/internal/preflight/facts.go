@@ -41,6 +41,9 @@ type Facts struct {
 	Bindings []string // the keys that a copy binds
 	// CopiesQueue is set if a copy takes its bindings from the queue, and CopiesUnasked if the user has not chosen that.
 	CopiesQueue, CopiesUnasked bool
+	// Routed is set if the copy of an exchange has only bindings that lead to lasting queues. AllTraffic has those of
+	// every exchange that is without risk.
+	Routed, AllTraffic bool
 	// Consumers is the number of other consumers, or -1 if the broker would not tell.
 	Consumers int
 	// DeliveryCount is how often the message that has just arrived was requeued before.
