@@ -96,6 +96,14 @@ func TestAllTrafficSaysWhatEachMessageReached(t *testing.T) {
 	}
 }
 
+func TestLiveRowsOfAllTrafficSayWhatTheyReached(t *testing.T) {
+	f := withTraffic(t, true, "")
+	feed := f.feedOf("/?view=list")
+	f.add(traceOf("events", "late", []string{"latecomer"}))
+
+	f.get(feed).want(http.StatusOK).wantText("latecomer")
+}
+
 func TestTheTraceStandsApartInTheSidebar(t *testing.T) {
 	f := withTraffic(t, true, "")
 	var got []string

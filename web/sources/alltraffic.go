@@ -28,10 +28,11 @@ func (v View) TraceFields() (fields TraceFields) {
 		return fields
 	}
 
+	v = v.Now() // that of a live feed has no messages
 	scan := &v.alone(0).names.properties
 	scan.mu.Lock()
 	defer scan.mu.Unlock()
-	snap := v.Now().snaps[0]
+	snap := v.snaps[0]
 	scan.readArrivals(snap, true)
 
 	for _, name := range archive.TraceFields() {
