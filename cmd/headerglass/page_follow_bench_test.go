@@ -1,3 +1,5 @@
+//go:build linux && peers
+
 package main
 
 import (
