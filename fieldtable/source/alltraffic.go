@@ -5,6 +5,9 @@ import "time"
 // AllTrafficName is what pages call the copy of a whole virtual host.
 const AllTrafficName = "All traffic"
 
+// KindThrottling says that the copy of all traffic has stopped because it slowed the broker. AcceptCopy starts it again.
+const KindThrottling ErrorKind = "throttling"
+
 // AllTraffic describes a source that shows what is published in one virtual host. A publication that came through
 // the firehose is stored as its wrapper, and a copied one as it is.
 type AllTraffic struct {

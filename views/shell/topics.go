@@ -22,6 +22,8 @@ func errorTopic(s source.Status) string {
 		return "history#when-messages-are-deleted"
 	case s.Kind == "undeliverable":
 		return "reading-queues#undeliverable-messages"
+	case s.Kind == source.KindThrottling:
+		return leftOutTopic(s)
 	case s.Kind == "ack_timeout":
 		return "reading-queues#peek"
 	case s.Kind == "queue_type":

@@ -292,6 +292,14 @@ func (c *Consumer) Run(ctx context.Context) error {
 		case c.cfg.ExitOnError:
 			c.status.stopped(e)
 			return e
+		case e.Kind == source.KindThrottling:
+			c.status.stopped(e)
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-c.reread:
+				continue
+			}
 		case e.final():
 			endFollowing()
 			releaseQuotas()

@@ -52,6 +52,7 @@ type copier struct {
 
 	mayWiden    bool      // a routed copy may take "#" once the user agrees
 	tracedSince time.Time // as in source.AllTraffic
+	throttle    throttleWatch
 }
 
 // gatherCopy learns the facts, declares the copy's queue and plans its bindings. The queue gets no message until start.

@@ -32,7 +32,11 @@ func (k *copier) watch(ctx context.Context) {
 		defer watch.Close()
 		var probe existenceProbe
 		for snapshot := watch.Next(ctx, k.wake); snapshot != nil; snapshot = watch.Next(ctx, k.wake) {
-			if e := k.recheck(ctx, snapshot, &probe); e != nil {
+			e := k.recheck(ctx, snapshot, &probe)
+			if e == nil {
+				e = k.checkThrottling(snapshot.Stats(k.s.queue))
+			}
+			if e != nil {
 				k.s.sink.stop(e)
 				return
 			}

@@ -108,6 +108,13 @@ func skippedSentence(plan copyplan.Plan) string {
 
 // consentToCopy takes the answer to what source.LeftOut offers. A second click finds the offer gone, and is no error.
 func (c *Consumer) consentToCopy(action source.PeekAction) error {
+	if c.initial.AllTraffic { // it asks nothing else
+		if c.status.awaitsRestart() {
+			notify(c.reread)
+		}
+		return nil
+	}
+
 	var offer source.LeftOut
 	if left := c.status.boundCopy().LeftOut; left != nil {
 		offer = *left

@@ -18,6 +18,7 @@ type Stats struct {
 
 	Name      string `json:"name"`
 	Type      string `json:"type"`
+	State     string `json:"state"`
 	Consumers *int   `json:"consumers"` // absent without statistics
 	Ready     int    `json:"messages_ready"`
 	Unacked   int    `json:"messages_unacknowledged"`
@@ -160,7 +161,7 @@ func (s *Snapshot) listStats(ctx context.Context, api *Client, names []string) {
 		query := lastMinute()
 		maps.Copy(query, url.Values{
 			"page": {"1"}, "page_size": {strconv.Itoa(pageSize)}, "name": {"^(" + strings.Join(quoted, "|") + ")$"}, "use_regex": {"true"},
-			"columns": {"name,type,consumers,messages,messages_ready,messages_unacknowledged,message_stats"},
+			"columns": {"name,type,state,consumers,messages,messages_ready,messages_unacknowledged,message_stats"},
 		})
 		var page struct{ Items []*Stats }
 		_ = api.Get(ctx, query, &page, "the queues", "queues", api.Dialer.VHost()) // they are then asked for one by one
