@@ -110,8 +110,8 @@ func (s *Server) queuesOfSource(ctx context.Context, name string) []source.Queue
 		return guess
 	}
 
-	all := slices.Clone(listed.Rest)
-	for _, q := range listed.Queues {
+	all := slices.Clone(listed.found.Rest)
+	for _, q := range listed.found.Queues {
 		all = append(all, source.QueueInVHost{Queue: q.Queue, VHost: q.VHost})
 	}
 	if len(all) == 0 && listed.err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/respond"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // servePick opens a source or ends one, or has more looked at of one. As secure sees to, the form
@@ -88,6 +89,12 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 			}
 			name, err = s.openChecked(r.Context(), look)
 		}
+	case do == shell.OpenExchange, do == shell.OpenAllTraffic: // the source's own page asks about a risk
+		look = Look{VHost: look.VHost, AllTraffic: true}
+		if do == shell.OpenExchange {
+			look = Look{VHost: look.VHost, Exchange: form.Get("exchange"), AsRouted: true}
+		}
+		name, err = s.cfg.Pick.Open(look)
 	case do == "copy":
 		look = Look{VHost: look.VHost, Exchange: form.Get("exchange"), Key: form.Get("key")}
 		name, err = s.openCopy(r.Context(), look, form.Has("anyway"))
@@ -101,7 +108,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		if !errors.Is(err, errPick) {
 			err = &sentenceError{errPick, sentence(err)}
 		}
-		return s.queuesPage(w, r, look, look.Exchange != "", err)
+		return s.queuesPage(w, r, look, look.Exchange != "" && !look.AsRouted, err)
 	}
 	first := s.pageAfterOpening(r.Context(), name, shell.Section(form.Get("back")) == shell.SectionFailures)
 	if then != "" {
@@ -109,6 +116,13 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	}
 	http.Redirect(w, r, first, http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
+}
+
+// opensExchangesOf reports whether the page may open the exchanges around the only source of a view.
+func (s *Server) opensExchangesOf(v sources.View) bool {
+	place := v.Place()
+	reach := s.cfg.Reach
+	return s.cfg.Pick != nil && reach != nil && reach.Hosts == place.Hosts && (reach.VHost == "" || reach.VHost == place.VHost)
 }
 
 // mayCopy reports whether the user may consent to a copy that has a risk. That binds a queue on the broker, and so can

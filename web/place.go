@@ -32,8 +32,8 @@ func (s *Server) listsVHosts() bool {
 	if s.cfg.Reach == nil || s.cfg.Reach.VHost != "" {
 		return false
 	}
-	if listed := s.listing.latest.Load(); listed != nil && len(listed.Others) > 0 {
-		return len(listed.Others) > 1
+	if listed := s.listing.latest.Load(); listed != nil && len(listed.found.Others) > 0 {
+		return len(listed.found.Others) > 1
 	}
 
 	// A link has opened the queue, and nobody has seen the list yet.

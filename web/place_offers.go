@@ -143,8 +143,8 @@ func (o *placeOffers) offerToOpen(ctx context.Context, q *linkedQueue, p *kit.Pr
 func (o *placeOffers) linkToDialog(ctx context.Context, q *linkedQueue, here source.Place, p *kit.Problem) {
 	links := address.Links{Base: o.base}
 	if q.Exchange {
-		p.Action = "Copy from an exchange…"
-		p.URL = links.QueuesIn(q.VHost, "copy", "1")
+		p.Action = "Find it among the exchanges"
+		p.URL = links.QueuesIn(q.VHost, "name", q.Name)
 		return
 	}
 

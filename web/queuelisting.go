@@ -16,17 +16,19 @@ const (
 	listingRest = 10
 )
 
-// queueListing is one answer of the management API. It is not changed once it is shared.
-type queueListing struct {
-	source.DeadLetters
+// brokerListing is one answer of the management API. It is not changed once it is shared.
+type brokerListing[T any] struct {
+	found          T
 	err            error
 	taken, expires time.Time
 }
 
+type queueListing = brokerListing[source.DeadLetters]
+
 // sharedListing keeps open pages from each asking the broker.
-type sharedListing struct {
+type sharedListing[T any] struct {
 	refreshing chan struct{} // has a token while the broker is asked
-	latest     atomic.Pointer[queueListing]
+	latest     atomic.Pointer[brokerListing[T]]
 }
 
 // listQueues adds the queues to p. With an error, it adds what is known.
@@ -44,54 +46,83 @@ func (s *Server) listQueues(r *http.Request, lister QueueLister, p *queues.Page)
 	}
 
 	list := s.freshListing
-	if r.Header.Get("Headerglass-Refresh") == "1" {
+	if isRefresh(r) {
 		list = s.recentListing
 	}
-	found := list(r.Context())
+	listed := list(r.Context())
 
-	p.All = &found.DeadLetters
-	p.Taken = found.taken
+	p.All = &listed.found
+	p.Taken = listed.taken
 	p.SourceOf = s.cfg.Overview.SourceOf
-	if _, listed := found.Others[p.In]; p.In != "" && !listed && found.err == nil {
+	if _, hasQueues := p.All.Others[p.In]; p.In != "" && !hasQueues && listed.err == nil {
 		_, err = lister.List(r.Context(), p.Find) // tells an unknown virtual host from an empty one
 		return err
 	}
-	return found.err
+	return listed.err
 }
+
+// listExchanges adds the exchanges to p, where they can be opened.
+func (s *Server) listExchanges(r *http.Request, p *queues.Page) {
+	if s.cfg.Pick == nil || p.All == nil {
+		return
+	}
+
+	list := s.exchanges.fresh
+	if isRefresh(r) {
+		list = s.exchanges.recent
+	}
+	listed := list(r.Context(), s.cfg.Now, s.cfg.Pick.Exchanges)
+
+	p.Exchanges = listed.found
+	if listed.err != nil {
+		p.WhyNoExchanges = sentence(listed.err)
+	}
+}
+
+// isRefresh reports whether an open page asks by itself.
+func isRefresh(r *http.Request) bool { return r.Header.Get("Headerglass-Refresh") == "1" }
 
 func (s *Server) recentListing(ctx context.Context) *queueListing {
-	if latest := s.listing.latest.Load(); latest != nil && s.cfg.Now().Before(latest.expires) {
-		return latest
-	}
-	return s.freshListing(ctx)
+	return s.listing.recent(ctx, s.cfg.Now, s.cfg.Overview.DeadLetters)
 }
 
-// freshListing asks the broker, or shares the listing that is in flight. A listing can take megabytes, which the
-// budget does not cover for a paused request, so only one is made at a time.
 func (s *Server) freshListing(ctx context.Context) *queueListing {
-	before := s.listing.latest.Load()
-	select {
-	case s.listing.refreshing <- struct{}{}:
-		defer func() { <-s.listing.refreshing }()
-	case <-ctx.Done():
-		return &queueListing{err: ctx.Err()}
+	return s.listing.fresh(ctx, s.cfg.Now, s.cfg.Overview.DeadLetters)
+}
+
+func (l *sharedListing[T]) recent(ctx context.Context, now func() time.Time, ask func(context.Context) (T, error)) *brokerListing[T] {
+	if latest := l.latest.Load(); latest != nil && now().Before(latest.expires) {
+		return latest
 	}
-	if latest := s.listing.latest.Load(); latest != before {
+	return l.fresh(ctx, now, ask)
+}
+
+// fresh asks the broker, or shares the listing that is in flight. A listing can take megabytes, which the
+// budget does not cover for a paused request, so only one is made at a time.
+func (l *sharedListing[T]) fresh(ctx context.Context, now func() time.Time, ask func(context.Context) (T, error)) *brokerListing[T] {
+	before := l.latest.Load()
+	select {
+	case l.refreshing <- struct{}{}:
+		defer func() { <-l.refreshing }()
+	case <-ctx.Done():
+		return &brokerListing[T]{err: ctx.Err()}
+	}
+	if latest := l.latest.Load(); latest != before {
 		return latest
 	}
 
-	found := &queueListing{taken: s.cfg.Now()}
-	found.DeadLetters, found.err = s.cfg.Overview.DeadLetters(ctx)
+	listed := &brokerListing[T]{taken: now()}
+	listed.found, listed.err = ask(ctx)
 
-	now := s.cfg.Now()
+	answered := now()
 	rest := listingAge
-	if found.err == nil {
-		rest = max(rest, listingRest*now.Sub(found.taken))
+	if listed.err == nil {
+		rest = max(rest, listingRest*answered.Sub(listed.taken))
 	}
-	found.expires = now.Add(rest)
+	listed.expires = answered.Add(rest)
 
 	if ctx.Err() == nil {
-		s.listing.latest.Store(found)
+		l.latest.Store(listed)
 	}
-	return found
+	return listed
 }

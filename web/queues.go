@@ -31,6 +31,10 @@ type Look struct {
 	KeepOthers bool
 
 	Exchange, Key string // for copies; Queue is empty
+	// AsRouted copies Exchange with the bindings that it has, and not with Key.
+	AsRouted bool
+	// AllTraffic copies the whole virtual host.
+	AllTraffic bool
 	// AcceptMandatory and AcceptAlternate accept those risks of a copy.
 	AcceptMandatory, AcceptAlternate bool
 }
@@ -42,6 +46,8 @@ type Picker interface {
 	Preflight(ctx context.Context, l Look) (source.Preflight, error)
 	// Open starts a source and returns its name. It never removes a message from a queue.
 	Open(l Look) (name string, err error)
+	// Exchanges lists those that can be opened. It needs the management API.
+	Exchanges(ctx context.Context) (source.Exchanges, error)
 	// Opened are the sources that are open.
 	Opened() []string
 	// End gives back what a source holds and takes the source away.
@@ -74,7 +80,8 @@ const maxQueueName = 255
 // serveQueues lists the broker's queues.
 func (s *Server) serveQueues(w http.ResponseWriter, r *http.Request) error {
 	v := r.URL.Query()
-	return s.queuesPage(w, r, Look{VHost: v.Get("vhost"), Queue: v.Get("look")}, v.Get("copy") == "1", nil)
+	asked := Look{VHost: v.Get("vhost"), Queue: v.Get("look"), Exchange: v.Get("exchange")}
+	return s.queuesPage(w, r, asked, v.Get("copy") == "1", nil)
 }
 
 // queuesPage is that page; asked is the source that is about to be opened, failed why the last
@@ -133,6 +140,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		if err := s.listQueues(r, lister, &p); err != nil && failed == nil {
 			failed = &sentenceError{errPick, sentence(err)}
 		}
+		s.listExchanges(r, &p)
 	}
 	if err := respond.Resume(r.Context()); err != nil {
 		return err

@@ -25,6 +25,8 @@ type fakePicker struct {
 	asked   []Look
 	opened  []string
 	fails   error
+
+	exchanges source.Exchanges
 }
 
 func (p *fakePicker) Rules() PickRules { return p.rules }
@@ -33,6 +35,8 @@ func (p *fakePicker) Opened() []string { return p.opened }
 func (p *fakePicker) Preflight(context.Context, Look) (source.Preflight, error) {
 	return p.checked, nil
 }
+
+func (p *fakePicker) Exchanges(context.Context) (source.Exchanges, error) { return p.exchanges, nil }
 
 // fakeLister answers with its functions.
 type fakeLister struct {

@@ -46,6 +46,10 @@ func (b *hangingBroker) Opened() []string                  { return nil }
 func (b *hangingBroker) SourceOf(_, _ string) string       { return "" }
 func (b *hangingBroker) ReadAll(ctx context.Context) error { return b.call(ctx, "ReadAll") }
 
+func (b *hangingBroker) Exchanges(ctx context.Context) (source.Exchanges, error) {
+	return source.Exchanges{}, b.call(ctx, "Exchanges")
+}
+
 func (b *hangingBroker) Management(ctx context.Context) error { return b.call(ctx, "Management") }
 
 func (b *hangingBroker) Preflight(ctx context.Context, _ Look) (source.Preflight, error) {

@@ -23,6 +23,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/action"
@@ -172,7 +173,6 @@ type Server struct {
 	gate    gate.Gate
 	live    *live.Feeds
 	parts   liveParts
-	listing sharedListing
 	failed  sources.FailureCheck
 	sent    *sending.Ledger
 	assets  *static.Assets
@@ -181,6 +181,10 @@ type Server struct {
 	respond *respond.Responder
 	api     *api.API
 	metrics *metrics.Metrics
+
+	listing   sharedListing[source.DeadLetters]
+	exchanges sharedListing[source.Exchanges]
+
 	// admitted has a place for each request under way; feeds have bounds of their own.
 	admitted *budget.Limiter
 	// pages has a place for each answer that may be made at once before it is sent: as many for one
@@ -232,18 +236,19 @@ func New(cfg Config) (*Server, error) {
 	procs := runtime.GOMAXPROCS(0)
 	started := cfg.Now()
 	s := &Server{
-		cfg:     cfg,
-		logger:  cfg.Logger,
-		base:    base,
-		started: started,
-		run:     started.UTC().Format(time.RFC3339Nano),
-		token:   rand.Text(),
-		hosts:   access.NewHosts(cfg.AllowedHosts),
-		gate:    gate.Gate{Guard: cfg.Guard, Audit: cfg.Audit, Base: base},
-		assets:  assets,
-		sent:    sending.NewLedger(),
-		listing: sharedListing{refreshing: make(chan struct{}, 1)},
-		budget:  budget.New(cfg.Budget),
+		cfg:       cfg,
+		logger:    cfg.Logger,
+		base:      base,
+		started:   started,
+		run:       started.UTC().Format(time.RFC3339Nano),
+		token:     rand.Text(),
+		hosts:     access.NewHosts(cfg.AllowedHosts),
+		gate:      gate.Gate{Guard: cfg.Guard, Audit: cfg.Audit, Base: base},
+		assets:    assets,
+		sent:      sending.NewLedger(),
+		listing:   sharedListing[source.DeadLetters]{refreshing: make(chan struct{}, 1)},
+		exchanges: sharedListing[source.Exchanges]{refreshing: make(chan struct{}, 1)},
+		budget:    budget.New(cfg.Budget),
 		admitted: budget.NewTurns(budget.Limits{
 			All: math.MaxInt, Each: maxRequests, Line: maxRequests / 4, Wait: budget.Wait,
 		}),

@@ -88,12 +88,12 @@ func (s *Server) withoutSource(
 		return nil, nil, err
 	}
 	listed := list(ctx)
-	if listed.err != nil && len(listed.Others) == 0 { // with queues, only their routing is unknown
+	if listed.err != nil && len(listed.found.Others) == 0 { // with queues, only their routing is unknown
 		return nil, nil, listed.err
 	}
 
 	isOpen := func(q source.DeadLetterQueue) bool { return s.cfg.Overview.SourceOf(q.VHost, q.Name) != "" }
-	return slices.DeleteFunc(listed.Waiting(), isOpen), slices.DeleteFunc(listed.Unreadable(), isOpen), nil
+	return slices.DeleteFunc(listed.found.Waiting(), isOpen), slices.DeleteFunc(listed.found.Unreadable(), isOpen), nil
 }
 
 func (s *Server) unopened(ctx context.Context, list func(context.Context) *queueListing, checkEach bool) (source.Unopened, error) {

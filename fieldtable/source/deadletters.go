@@ -14,6 +14,16 @@ type DeadLetters struct {
 	Unattended []QueueInVHost
 	// Dropping are the queues that have a dead-letter exchange, but whose dead letters reach no queue.
 	Dropping []QueueInVHost
+	// Routes names the queues that an exchange leads to, for each virtual host of Others.
+	Routes map[string]func(exchange string) (queues []string, known bool)
+}
+
+// LeadsTo returns the queues that the messages of an exchange can reach.
+func (d *DeadLetters) LeadsTo(x Exchange) (queues []string, known bool) {
+	if leadsTo := d.Routes[x.VHost]; leadsTo != nil {
+		return leadsTo(x.Name)
+	}
+	return nil, d.Routes != nil // its virtual host has no queue
 }
 
 // QueueInVHost is a queue with its virtual host.

@@ -167,6 +167,8 @@ type Status struct {
 	Kept    Kept     // what is in memory
 	// DeadEnds are sentences about dead letters that reach no queue. Only a queue without stored messages has them.
 	DeadEnds []string
+	// Bindings are those of such a queue. They are nil if they are unknown.
+	Bindings []Binding
 	// PublishCommand is an exact command that publishes one test message here; empty: none is
 	// known.
 	PublishCommand string

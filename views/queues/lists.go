@@ -25,6 +25,9 @@ type lists struct {
 	// These count the matches, also those that are not shown.
 	deadLetterCount, emptyCount, otherCount int
 	holding                                 []source.DeadLetterQueue
+
+	exchanges     []source.Exchange
+	exchangeCount int
 }
 
 func (p Page) lists() *lists {
@@ -39,6 +42,7 @@ func (p Page) lists() *lists {
 
 	l.addDeadLetterQueues()
 	l.addOthers()
+	l.addExchanges()
 	return l
 }
 
@@ -144,6 +148,10 @@ func (l *lists) origin() string {
 // hasOneHit reports whether a search has found one queue. That gets the focus but is not opened, because opening reads it.
 func (l *lists) hasOneHit() bool {
 	return l.Find != "" && l.deadLetterCount+l.otherCount == 1
+}
+
+func (l *lists) hasOneExchangeHit() bool {
+	return l.Find != "" && l.deadLetterCount+l.otherCount == 0 && l.exchangeCount == 1
 }
 
 // takenAt has the day, because a page may be left open overnight.

@@ -17,6 +17,7 @@ const (
 	byFeeders  column = "fed"
 	byGrowth   column = "growth"
 	bySettings column = "settings"
+	byType     column = "type"
 	byUse      column = "use"
 	byIn       column = "in"
 	byOut      column = "out"
@@ -40,7 +41,7 @@ func ParseOrder(text string) (o Order, ok bool) {
 }
 
 func (c column) isText() bool {
-	return c == byName || c == byVHost || c == byFeeders || c == bySettings
+	return c == byName || c == byVHost || c == byFeeders || c == bySettings || c == byType
 }
 
 // among returns the order of a table that has these columns beside the common ones.

@@ -16,12 +16,15 @@ type Page struct {
 	// nil, Queues and Sources take their place.
 	All      *source.DeadLetters
 	SourceOf func(vhost, queue string) string
+	// Exchanges are listed only where they can be opened. WhyNoExchanges is a sentence on why they could not be.
+	Exchanges      source.Exchanges
+	WhyNoExchanges string
 	// Broker is its host and port, and Taken is when it was asked.
 	Broker string
 	Taken  time.Time
 	// Empty gives the rows of the first table to the empty dead-letter queues.
 	Empty bool
-	// Order sorts both tables.
+	// Order sorts the tables.
 	Order Order
 	// Remedy says how to allow opening queues, if Pick is nil.
 	Remedy string
@@ -42,7 +45,7 @@ type Page struct {
 	Look *source.Queue
 	// Preflight is the result of the check for Look; the zero value if it has not run.
 	Preflight source.Preflight
-	// Copy: an exchange is about to be copied. Exchange and Key are what the form last held.
+	// Copy: an exchange is about to be copied with the user's own key. Exchange and Key are what the form last held.
 	Copy          bool
 	Exchange, Key string
 	// Error is why the last thing could not be done; "": it could, or there was none.

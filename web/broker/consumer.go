@@ -366,7 +366,7 @@ func (c *Consumer) NoteDeliveryCount(count int64) { c.status.counted(count) }
 // Status is cheap and safe for concurrent use.
 func (c *Consumer) Status() source.Status {
 	if c.follower != nil {
-		return c.withDeadEnds(c.withLeftovers(c.follower.status()))
+		return c.withWiring(c.withLeftovers(c.follower.status()))
 	}
 	return c.withLeftovers(c.status.snapshot())
 }

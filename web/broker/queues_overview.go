@@ -85,8 +85,12 @@ func (l *Lister) readable(ctx context.Context, vhosts []string) []string {
 func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadLetters, error) {
 	hosts, err := l.survey(ctx, everyVHost)
 	all := source.DeadLetters{Others: map[string]int{}}
+	if err == nil {
+		all.Routes = map[string]func(string) ([]string, bool){}
+	}
 	for _, host := range hosts {
 		host.AddTo(&all)
+		all.Routes[host.Name] = host.Model.LeadsTo
 		err = cmp.Or(err, host.Incomplete)
 	}
 	slices.SortStableFunc(all.Queues, func(a, b source.DeadLetterQueue) int { return cmp.Compare(b.Depth(), a.Depth()) })

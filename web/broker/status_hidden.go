@@ -35,10 +35,12 @@ func (w *hiddenWatch) observe(ctx context.Context, s *session) {
 	}
 }
 
-// withDeadEnds asks nothing: it goes by the routing that following the queue has listed.
-func (c *Consumer) withDeadEnds(s source.Status) source.Status {
+// withWiring asks nothing: it goes by the routing that following the queue has listed.
+func (c *Consumer) withWiring(s source.Status) source.Status {
 	if s.Stored == 0 && c.cfg.sharesWith == nil {
-		s.DeadEnds = c.host.api.LatestRoutes().DeadEndsFor(c.cfg.Queue).Sentences()
+		routes := c.host.api.LatestRoutes()
+		s.DeadEnds = routes.DeadEndsFor(c.cfg.Queue).Sentences()
+		s.Bindings = routes.DescribeBindings(c.cfg.Queue)
 	}
 	return s
 }

@@ -41,6 +41,10 @@ func (p *picker) DeadLetters(ctx context.Context) (source.DeadLetters, error) {
 	return lister.DeadLetters(ctx, p.everyVHost)
 }
 
+func (p *picker) Exchanges(ctx context.Context) (source.Exchanges, error) {
+	return p.lister.Exchanges(ctx, p.everyVHost)
+}
+
 func (p *picker) SourceOf(vhost, queue string) string {
 	origin := *p.supervisor.listed
 	origin.VHost = cmp.Or(vhost, origin.VHost)

@@ -117,8 +117,16 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 	cfg.Asks = true // the dialog does not ask about the backlog of a queue in use, so the source's own page does
 	cfg.AcceptRedeliveryCount = cfg.AcceptRedeliveryCount || l.AcceptCount
 	switch {
+	case l.AllTraffic:
+		cfg.Mode = source.Copy
+		cfg.AllTraffic = true
 	case l.Queue == "" && l.Exchange == "":
 		return cfg, errors.New("enter the name of an exchange")
+	case l.AsRouted:
+		cfg.Mode = source.Copy
+		cfg.Exchange = l.Exchange
+		cfg.Bindings = nil
+		cfg.KeepsRouting = true
 	case l.Queue == "":
 		cfg.Mode = source.Copy
 		cfg.Exchange = l.Exchange
@@ -155,6 +163,9 @@ func (p *picker) Open(l web.Look) (string, error) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if name := p.supervisor.registry.reader(Spec{Broker: &cfg}); name != "" && (l.AsRouted || l.AllTraffic) {
+		return name, nil // whatever its key, and whoever has opened it
+	}
 	if name, err := p.sameCopy(&cfg); name != "" || err != nil {
 		return name, err
 	}
