@@ -282,8 +282,8 @@ func TestNodePublishEditsOneMessage(t *testing.T) {
 	_, errs := a.ask(exitUsage, "publish", file, "--yes", "--to", "orders", "--set", "retries=many")
 	wantSaid(t, errs, "nothing was published", "not a valid int8")
 
-	out, _ := a.ask(exitOK, "publish", file, "--yes", "--to", "orders", "--fresh", "--set", "retries=0", "--unset", "raw", "--unset", "$message_id")
-	if lines := strings.Split(strings.TrimSpace(out), "\n"); len(lines) != 2 {
+	out, errs := a.ask(exitOK, "publish", file, "--yes", "--to", "orders", "--fresh", "--set", "retries=0", "--unset", "raw", "--unset", "$message_id")
+	if lines := strings.Split(strings.TrimSpace(out+errs), "\n"); len(lines) != 2 {
 		t.Errorf("got %q, want the target and the outcome", lines)
 	}
 	wantSaid(t, out, `1 message to queue "orders"`, `with routing key "order.placed"`, "1 message confirmed")

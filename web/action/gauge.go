@@ -26,6 +26,8 @@ type gauge struct {
 	t *target
 	// fromFile is set for a PutBack, whose target may be any queue.
 	fromFile bool
+	// ofOneMessage is set for a PutBack of a single message, whose confirm says enough unless the queue has lost it.
+	ofOneMessage bool
 
 	// sent is what has gone out since t.facts were learned, and allowed what may go before the next look.
 	sent, allowed room
@@ -238,7 +240,7 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 		remark("%s", g.stoppedGrowing())
 	case short > 0:
 		remark("%s It has no consumer, but a client may poll it with basic.get.", difference(queue, now.Ready, want))
-	case g.c.Verb != Restore:
+	case g.c.Verb != Restore, g.ofOneMessage:
 	case g.fromFile && (g.t.facts.Stream || g.consumed || now.Consumers > 0):
 	case !now.Counted || !g.base.Counted:
 		remark("Queue %q could not be counted afterwards.", queue)

@@ -72,6 +72,7 @@ func newPutBack(l *lookup, queue string, messages int) *PutBack {
 
 	p := &PutBack{courier: c, target: t, gauge: newGauge(c, t), messages: make([]putBackMessage, messages)}
 	p.gauge.fromFile = true
+	p.gauge.ofOneMessage = messages == 1
 	p.plan = newPlan(Restore, &Record{Queue: queue})
 	p.plan.byQueue[queue] = t
 	p.plan.targets = []*target{t}

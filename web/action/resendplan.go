@@ -2,7 +2,6 @@ package action
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -200,8 +199,6 @@ func (r *Resend) Send(ctx context.Context) (o Outcome, remarks []string) {
 		o.Reason = "the broker blocks publishing (" + *reason + ")"
 	case o.Fate != Confirmed && o.Reason == "" && err != nil:
 		o.Reason = err.Error()
-	case o.Fate == Confirmed && r.putBack != nil && !errors.Is(err, errTargetDrops):
-		remarks = nil // they only count the queue
 	case o.Fate == Confirmed && o.Reason == "" && r.ReachesNothing():
 		o.Reason = "no application's queue is known to have got it: the broker also confirms what only a copy of headerglass receives"
 	}
