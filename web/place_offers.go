@@ -142,6 +142,11 @@ func (o *placeOffers) offerToOpen(ctx context.Context, q *linkedQueue, p *kit.Pr
 
 func (o *placeOffers) linkToDialog(ctx context.Context, q *linkedQueue, here source.Place, p *kit.Problem) {
 	links := address.Links{Base: o.base}
+	if q.IsAllTraffic() {
+		p.Action = "Open it on the list of queues"
+		p.URL = links.QueuesIn(q.VHost)
+		return
+	}
 	if q.Exchange {
 		p.Action = "Find it among the exchanges"
 		p.URL = links.QueuesIn(q.VHost, "name", q.Name)

@@ -107,11 +107,70 @@ func (r *guideReader) startExplorer(line string) {
 		awaitRead(r.t, r.site, shopTimeouts+shopBadCasts)
 	case "orders":
 		awaitCopy(r.t, r.site)
-		for i := range shopArrivals {
-			noError(r.t, r.ch.Publish("events", "order.placed", false, false, shopOrder(i, time.Now())))
-		}
-		awaitStored(r.t, r.site, shopArrivals)
+		r.placeOrders(shopArrivals)
+	case "--traffic":
+		r.showCheckout()
 	}
+}
+
+func (r *guideReader) placeOrders(n int) {
+	for i := range n {
+		noError(r.t, r.ch.Publish("events", "order.placed", false, false, shopOrder(i, time.Now())))
+	}
+	awaitStored(r.t, r.site, uint64(n)) // #nosec G115 -- a few
+}
+
+// showCheckout switches tracing on, and publishes a few orders and the conversation of one more.
+func (r *guideReader) showCheckout() {
+	const orders = 4
+
+	noError(r.t, r.ch.ExchangeDeclare("notify", "headers", true, false, false, false, nil))
+	for _, queue := range []string{"pricing.rpc", "tax.rpc", "stock.rpc", "checkout.replies", "pricing.replies"} {
+		r.fill(r.t, queue, false, nil, 0)
+	}
+	sharedNode.Node(r.t).TraceOn(r.t, r.url[strings.LastIndex(r.url, "/")+1:])
+	eventual(r.t, "the firehose is copied", func() bool {
+		list := getJSON[struct{ Sources []struct{ State, Notes any } }](r.t, r.site+"/api/sources")
+		return fmt.Sprint(list.Sources) == "[{consuming []}]"
+	})
+	r.placeOrders(orders)
+
+	const trace = "00-f8a1cff959593ed4c5c830793c03384b-51c0e7aa90b4d2f1-01"
+	call := func(app, id, replyTo, body string) amqp.Publishing {
+		m := amqp.Publishing{AppId: app, CorrelationId: id, ReplyTo: replyTo, ContentType: "application/json", Body: []byte(body)}
+		if replyTo != "" {
+			m.Headers = amqp.Table{"traceparent": trace}
+		}
+		return m
+	}
+	order := func(retries int32) amqp.Publishing {
+		m := shopOrder(orders, time.Now().Truncate(time.Hour))
+		m.MessageId = "ORD-1004"
+		m.Headers["traceparent"] = trace
+		m.Headers["retries"] = retries
+		return m
+	}
+	fax := call("checkout", "", "", `{"to":"+1 555 0100"}`)
+	fax.Headers = amqp.Table{"traceparent": trace, "medium": "fax"}
+
+	conversation := []struct {
+		exchange, key string
+		message       amqp.Publishing
+	}{
+		{"", "pricing.rpc", call("checkout", "9d76b3c1-2e2a", "checkout.replies", `{"cart":"C-1004"}`)},
+		{"", "tax.rpc", call("pricing", "51c0e7aa-90b4", "pricing.replies", `{"net":100}`)},
+		{"", "pricing.replies", call("tax", "51c0e7aa-90b4", "", `{"vat":19}`)},
+		{"", "checkout.replies", call("pricing", "9d76b3c1-2e2a", "", `{"total":119}`)},
+		{"", "stock.rpc", call("checkout", "c2f4a81d-77e3", "checkout.replies", `{"sku":"A-1"}`)},
+		{"notify", "", fax},
+		{"events", "order.placed", order(0)},
+		{"", "orders", order(1)},
+	}
+	for _, step := range conversation {
+		time.Sleep(30 * time.Millisecond) // the picture shows the times between them
+		noError(r.t, r.ch.Publish(step.exchange, step.key, false, false, step.message))
+	}
+	awaitStored(r.t, r.site, orders+uint64(len(conversation)))
 }
 
 func (r *guideReader) stopExplorer() {
@@ -281,10 +340,8 @@ func takeGuidePicture(t *testing.T, name, site string) {
 		do(t, user.ctx, "open the match", browsertest.Click("#rows a"))
 		user.hit("Body")
 		user.reads("#inspector", "ORD-1042")
-	case "route":
-		do(t, user.ctx, "open a message", browsertest.Click(`#rows [data-seq="38"] a`))
-		user.hit("Route")
-		user.reads("#inspector", "billing")
+	case "traffic":
+		user.takeTrafficPictures()
 	case "failures":
 		user.reads("#other-queues", "3 h ago")
 		user.pointAt(2, 2)
@@ -307,6 +364,37 @@ func takeGuidePicture(t *testing.T, name, site string) {
 
 	user.pointAt(2, 2)
 	user.saveGuidePicture(name)
+}
+
+// takeTrafficPictures ends on the list. It sends no copy.
+func (p *newcomer) takeTrafficPictures() {
+	const replyPatience = 5 * time.Second
+	save := func(name string, height int64) {
+		noError(p.t, browsertest.Viewport(p.ctx, 1280, height, "light"))
+		p.pointAt(2, 2)
+		p.saveGuidePicture(guidePrefix + name)
+	}
+
+	do(p.t, p.ctx, "open an order", browsertest.Click(`#rows [data-seq="2"] a`))
+	p.hit("Route")
+	p.reads("#inspector", "billing")
+	save("route", 720)
+
+	p.hit("⋯")
+	p.click("Send a copy…")
+	p.runScript(`((type) => { type.value = "longstr"; type.dispatchEvent(new Event("change", { bubbles: true })); })(
+		document.querySelector('[data-name="event-version"] select'))`)
+	p.reads("#queues", "billing, orders")
+	save("send", 640)
+
+	time.Sleep(replyPatience)
+	p.open("/follow?m=5")
+	p.reads("#rows", "no reply seen")
+	save("follow", 400)
+
+	p.open("/")
+	p.reads("#rows", "no queue")
+	noError(p.t, browsertest.Viewport(p.ctx, 1280, 480, "light"))
 }
 
 // takeResultPicture needs a broker of its own, since the guide's commands redrive the same messages.

@@ -75,7 +75,7 @@ func (k *copier) checkThrottling(own *management.Stats) *Error {
 
 	return &Error{Kind: source.KindThrottling, stops: true, Msg: fmt.Sprintf(
 		"%s, because the temporary queue could not take more than about %.0f messages a second. The copy has stopped. "+
-			"One exchange or queue has less to copy.", harm, math.Round(rate))}
+			"One exchange or queue has less to copy.", harm, math.Round(rate/100)*100)}
 }
 
 // mailboxExceeds reports whether a request waits longer than this for the copy's queue, each time that it is sent.
