@@ -384,7 +384,7 @@ func (p *newcomer) takeTrafficPictures() {
 	p.click("Send a copy…")
 	p.runScript(`((type) => { type.value = "longstr"; type.dispatchEvent(new Event("change", { bubbles: true })); })(
 		document.querySelector('[data-name="event-version"] select'))`)
-	p.reads("#queues", "billing, orders")
+	p.reads("#receivers", "billing, orders")
 	save("send", 640)
 
 	time.Sleep(replyPatience)

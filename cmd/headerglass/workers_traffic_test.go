@@ -185,11 +185,18 @@ func (j *trafficJourney) watchFirehose() {
 	j.picture("firehose")
 }
 
-// openRow opens the newest message whose row has a text, and its menu.
+// openRow opens the first message whose row has a text, and its menu.
 func (j *trafficJourney) openRow(text string) {
 	j.t.Helper()
-	seq := webdriver.Eval[string](j.Browser, fmt.Sprintf(`$$("#rows tr[data-seq]").find((row) => row.textContent.includes(%q)).dataset.seq`, text))
-	j.press(fmt.Sprintf(`#rows tr[data-seq="%s"] .time a`, seq), "")
+	at := webdriver.Eval[int](j.Browser, fmt.Sprintf(`$$("#rows tr[data-seq]").findIndex((row) => row.textContent.includes(%q))`, text))
+	seq := webdriver.Eval[string](j.Browser, fmt.Sprintf(`$$("#rows tr[data-seq]")[%d].dataset.seq`, at))
+
+	if j.byKeyboard { // only one row is in the order of Tab
+		j.TabTo(`#rows a[tabindex="0"]`, "")
+		j.Type("gg" + strings.Repeat("j", at) + webdriver.Enter)
+	} else {
+		j.Click(fmt.Sprintf(`#rows tr[data-seq="%s"] .time a`, seq), "")
+	}
 	j.Await("the message is open", `$("#inspector article").dataset.seq`, seq)
 	j.press("#message-menu summary", "")
 }
@@ -202,13 +209,13 @@ func (j *trafficJourney) followRequest() {
 	j.press("#follow", "")
 	j.reads("#conversation", "10 messages in")
 
-	const turns = `$$("#rows tr").map((row) => [".to", ".turn-notes"].map((cell) => row.querySelector(cell).innerText.replace(/\s+/g, " ").trim())
-		.join(": ").replace(/after .*/, "after …")).join("\n")`
+	const turns = `$$("#rows tr").map((row) => [row.querySelector(".to"), ...row.querySelectorAll(".turn-notes > span")]
+		.map((part) => part.innerText.replace(/\s+/g, " ").trim()).join(": ").replace(/after .*/, "after …")).join("\n")`
 	j.Await("the conversation has each publication once", turns, strings.Join([]string{
-		"pricing.rpc: request", "tax.rpc: request", "↩ tax.rpc: reply after …", "↩ pricing.rpc: reply after …", "stock.rpc: no reply seen",
-		"notify: seen in notify.sms", "notify: no queue", "partners → unknown: seen in unrouted",
+		"pricing.rpc: request", "tax.rpc: request", "↩tax.rpc: reply after …", "↩pricing.rpc: reply after …", "stock.rpc: no reply seen",
+		`notify → "": seen in notify.sms`, `notify → "": no queue`, "partners → unknown: seen in unrouted",
 		"shop.events → order.created: seen in audit, billing.orders",
-		"billing.retry → order.created: seen in billing.orders again: retries 0 → 1 compare",
+		"billing.retry → order.created: seen in billing.orders: again: retries 0 → 1: compare",
 	}, "\n"))
 	j.picture("conversation")
 }
@@ -216,7 +223,7 @@ func (j *trafficJourney) followRequest() {
 func (j *trafficJourney) sendChangedCopy() {
 	j.openRow("shop.events")
 	j.press("#send-copy", "")
-	j.reads("#queues", "It reaches 2 queues: audit, billing.orders.")
+	j.reads("#receivers", "It reaches 2 queues: audit, billing.orders.")
 
 	j.choose(`[data-name="tenant"] input.value`)
 	j.TypeWith(webdriver.Control, "a")

@@ -20,6 +20,8 @@ type appearance struct {
 	dialect *fieldtable.Dialect
 	vhost   string // "" if unknown
 	live    bool
+	// inAllTraffic is set if it came through the one queue that has the whole conversation in the broker's order.
+	inAllTraffic bool
 }
 
 // entriesOf joins the appearances of each publication, in the order of receipt. The matches may be among the others too.
@@ -52,7 +54,7 @@ func entriesOf(matches, others []appearance) (entries []*Entry) {
 }
 
 func (e *Entry) add(a appearance, isMatch bool) {
-	if e.Message.IsZero() || (isMatch && e.outside) {
+	if e.Message.IsZero() || (isMatch && (e.outside || a.inAllTraffic)) {
 		e.Message = a.stored
 		e.live = a.live
 		e.outside = !isMatch

@@ -38,7 +38,7 @@ type Conversation struct {
 
 // Entry is one publication, however many queues have stored it.
 type Entry struct {
-	// Message is where it was stored first.
+	// Message is its appearance in all traffic, or else where it was stored first.
 	Message archive.Message
 	// At is when it was received, or the time that it records if Recorded is set.
 	At       time.Time

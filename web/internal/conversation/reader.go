@@ -121,6 +121,7 @@ func (r *reader) appearances(stored []archive.Message) []appearance {
 	for i, m := range stored {
 		status := r.statuses[m.Origin()]
 		a := appearance{stored: m, message: m.Unwrapped(), dialect: r.dialectOf(m), vhost: status.VHost, live: isLive(m, &status.Status)}
+		a.inAllTraffic = status.AllTraffic != nil
 		a.ids = idsOf(a.message, a.dialect)
 		list[i] = a
 	}
@@ -146,7 +147,10 @@ func isLive(m archive.Message, s *source.Status) bool {
 func (r *reader) locate(e *Entry) {
 	for _, a := range e.appearances {
 		reached := r.view.Reached(a.stored)
-		e.Queues = append(append(e.Queues, reached.Queues...), r.readFrom(a.stored))
+		e.Queues = append(e.Queues, reached.Queues...)
+		if len(reached.Queues) == 0 { // otherwise its source is an exchange, and no queue
+			e.Queues = append(e.Queues, r.readFrom(a.stored))
+		}
 		e.Unrouted = e.Unrouted || reached.Nobody
 	}
 
