@@ -380,7 +380,7 @@ func (p *newcomer) takeTrafficPictures() {
 	p.reads("#inspector", "billing")
 	save("route", 720)
 
-	p.hit("⋯")
+	do(p.t, p.ctx, "open its menu", browsertest.Click("#message-menu summary"))
 	p.click("Send a copy…")
 	p.runScript(`((type) => { type.value = "longstr"; type.dispatchEvent(new Event("change", { bubbles: true })); })(
 		document.querySelector('[data-name="event-version"] select'))`)
