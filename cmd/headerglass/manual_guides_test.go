@@ -382,7 +382,7 @@ func (p *newcomer) takeTrafficPictures() {
 
 	do(p.t, p.ctx, "open its menu", browsertest.Click("#message-menu summary"))
 	p.click("Send a copy…")
-	p.runScript(`((type) => { type.value = "longstr"; type.dispatchEvent(new Event("change", { bubbles: true })); })(
+	p.runScript(`((type) => { type.value = "longstr"; type.dispatchEvent(new Event("input", { bubbles: true })); })(
 		document.querySelector('[data-name="event-version"] select'))`)
 	p.reads("#receivers", "billing, orders")
 	save("send", 640)
@@ -390,7 +390,7 @@ func (p *newcomer) takeTrafficPictures() {
 	time.Sleep(replyPatience)
 	p.open("/follow?m=5")
 	p.reads("#rows", "no reply seen")
-	save("follow", 400)
+	save("follow", 420)
 
 	p.open("/")
 	p.reads("#rows", "no queue")

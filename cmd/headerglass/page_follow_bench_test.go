@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -83,8 +84,9 @@ func timeFollow(b *testing.B, site string, seq int) time.Duration {
 	defer func() { _ = resp.Body.Close() }()
 
 	page, err := io.ReadAll(resp.Body)
-	if err != nil || !strings.Contains(string(page), "<h1>4 messages") || strings.Contains(string(page), "timed out") {
-		b.Fatalf("message %d: %s, %v: the page has not its four messages", seq, resp.Status, err)
+	if err != nil || !strings.Contains(string(page), "<h1>4 messages") || strings.Contains(string(page), "The search timed out, so") {
+		b.Fatalf("message %d: %s, %v: the page of %s has not its four messages: %q", seq, resp.Status, err, resp.Request.URL,
+			regexp.MustCompile(`(?s)<h1.*?</header>`).Find(page))
 	}
 	return time.Since(start)
 }
