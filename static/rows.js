@@ -359,7 +359,7 @@ export function start() {
   addEventListener("list", () => (pressed = null));
   on("click", "#rows", (event) => {
     const row = isKeyClick(event) ? event.target.closest("tr[data-seq]") : pressed;
-    if (!row || event.target.closest(".pick") || !plain(event) || !getSelection().isCollapsed) return;
+    if (!row || event.target.closest(".pick, .turn-notes a") || !plain(event) || !getSelection().isCollapsed) return;
     event.preventDefault();
     open(row);
   });

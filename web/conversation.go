@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -101,6 +102,11 @@ func (s *Server) repeat(req *params.Request, e *conversation.Entry, compares boo
 	repeat := &listing.Repeat{CompareURL: s.links(req).Diff(params.Key(v, before), params.Key(v, e.Message)), TooLarge: !compares}
 	if compares {
 		repeat.Step = facts.StepBetween(s.factsOf(v, before), s.factsOf(v, e.Message), req.DialectOf(e.Message))
+
+		isOfDelivery := func(f facts.StepField) bool { return conversation.IsOfDelivery(f.Name) }
+		for _, fields := range []*[]facts.StepField{&repeat.Added, &repeat.Removed, &repeat.Changed} {
+			*fields = slices.DeleteFunc(*fields, isOfDelivery)
+		}
 	}
 	return repeat
 }

@@ -32,6 +32,9 @@ func TestLinksToAllQueuesIncludeThoseBesideThePrimary(t *testing.T) {
 		{"/m/1", "class", "follow"},
 	} {
 		link, _ := attr(find(f.get(c.page).want(http.StatusOK).html(), c.attribute, c.value), "href")
+		if c.value == "follow" { // it writes its filter first
+			link = f.get(link).want(http.StatusSeeOther).Header.Get("Location")
+		}
 		if rows := f.get(link).want(http.StatusOK).rows(); len(rows) != 2 {
 			t.Errorf("%s on %s lists %s, want a message of each queue", c.value, c.page, strings.Join(rows, " "))
 		}

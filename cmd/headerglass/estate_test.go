@@ -115,6 +115,10 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	if rows, compared := eval[int](t, ctx, `document.querySelectorAll("#rows tr").length`), strings.Count(told, "compare"); compared != rows-1 {
 		t.Errorf("%d of %d appearances are compared with the one before: %s", compared, rows, told)
 	}
+	last := eval[string](t, ctx, `document.querySelector("#rows tr:last-child").innerText`)
+	if !strings.Contains(last, "orders.dlq") || strings.Contains(told, "x-stream-offset") {
+		t.Errorf("want the dead letter last, and no stamp of a delivery among the changes: %s", told)
+	}
 	do(t, ctx, "compare two of them", browsertest.Click(`#rows .turn-notes a`))
 	until(t, ctx, "the whole comparison", `location.pathname === "/diff" &&
 		new URL(location).searchParams.getAll("m").length === 2`)

@@ -30,7 +30,9 @@ func TestNodeExchangesAndAllTrafficInBrowser(t *testing.T) {
 		t.Helper()
 		eventual(t, "the copies run", func() bool {
 			copies := 0
-			for _, s := range getJSON[struct{ Sources []struct{ Mode, State string } }](t, site+"/api/sources").Sources {
+			for _, s := range getJSON[struct {
+				Sources []struct{ Mode, State string }
+			}](t, site+"/api/sources").Sources {
 				if s.Mode == "copy" && s.State == "consuming" {
 					copies++
 				}

@@ -258,7 +258,9 @@ func (l *list) value(all, b []byte, level int, name string) (rest []byte, ok boo
 }
 
 // floatText writes a float as the list does, without the quotes that JSON needs around NaN.
-func floatText(b []byte) string { return strings.Trim(string(query.MessagePackAsJSON(b, maxText)), `"`) }
+func floatText(b []byte) string {
+	return strings.Trim(string(query.MessagePackAsJSON(b, maxText)), `"`)
+}
 
 // Avro lists what an Avro single object says without its schema: which schema it is of, and its
 // octets (Avro 1.11, "Single-object encoding").

@@ -96,11 +96,16 @@ func (a *appearance) hasBodyOf(b *appearance) bool {
 func (a *appearance) headers() map[string]string {
 	values := map[string]string{}
 	for scan := a.table().Scan(); scan.Next(); {
-		if name := string(scan.Name()); !stamps.Named(name) && name != "x-stream-offset" && name != "BCC" {
+		if name := string(scan.Name()); !IsOfDelivery(name) {
 			values[name] = string(scan.Value().Encoded())
 		}
 	}
 	return values
+}
+
+// IsOfDelivery reports whether a header can differ between the deliveries of one publication.
+func IsOfDelivery(name string) bool {
+	return stamps.Named(name) || name == "x-stream-offset" || name == "BCC"
 }
 
 func (a *appearance) table() fieldtable.Table {

@@ -22,10 +22,27 @@ func progressOf(a *appearance) (p progress) {
 		}
 	}
 
+	// The broker's count only rises. Attempts can fall where the last failure is recorded by another convention.
+	if p.failures = timesDeadLettered(a); p.failures > 0 {
+		return p
+	}
 	if failure := query.FailureOf(a.stored, a.dialect); failure != nil {
 		p.failures = max(failure.Attempts, 1)
 	}
 	return p
+}
+
+func timesDeadLettered(a *appearance) (times uint64) {
+	header, _ := a.table().Get("x-death")
+	deaths, _ := header.Array()
+	for scan := deaths.Scan(); scan.Next(); {
+		death, _ := scan.Value().Table()
+		count, _ := death.Get("count")
+		if n, _ := count.Int64(); n > 0 {
+			times += uint64(n)
+		}
+	}
+	return times
 }
 
 func (p progress) includes(other progress) bool {
