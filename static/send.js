@@ -60,7 +60,7 @@ function showReach(page) {
   const { shown } = $("#fields", page).dataset;
   if (shown === $("#fields").dataset.shown) return;
 
-  const wasOnTick = document.activeElement.matches("[name=failure]");
+  const wasOnTick = document.activeElement?.matches("[name=failure]");
   $("#fields").dataset.shown = shown;
   take(page, "#fields");
   take(page, "#body-part");
@@ -95,7 +95,7 @@ function checkSoon(afterMs = typingMs) {
     if (signal.aborted) return;
 
     $("#reach").ariaBusy = null;
-    if (trouble) say("#reach", `Where it goes is not known. ${trouble}`);
+    if (trouble || !page) say("#reach", `Where it goes is not known. ${trouble}`);
     else showReach(page);
   }, afterMs);
 }
@@ -114,7 +114,7 @@ async function send() {
   sendButton.ariaDisabled = null;
   $("#reach").ariaBusy = null;
 
-  if (trouble) {
+  if (trouble || !page) {
     say("#outcome", trouble);
   } else {
     take(page, "#outcome");

@@ -231,7 +231,8 @@ func TestNoReplySeenNeedsEveryPublicationSinceTheRequest(t *testing.T) {
 			f.publish(&m)
 
 			page, _ := f.follow("/s/orders/m/1")
-			if page.wantText("<span>request</span>"); strings.Contains(string(page.body), "no reply seen") {
+			page.wantText("<span>request</span>")
+			if strings.Contains(string(page.body), "no reply seen") {
 				t.Error("the page says that no reply was seen")
 			}
 		})

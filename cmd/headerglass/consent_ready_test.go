@@ -27,11 +27,12 @@ func TestNodeCompatWaitingForConsentIsReady(t *testing.T) {
 		says string
 	}
 	cases := []waitingSource{
-		{[]string{"--exchange=shop", api}, "--accept mandatory"},
-		{[]string{"--exchange=shop"}, "--accept mandatory"},
+		{[]string{"--exchange=shop", "--binding=#", api}, "--accept mandatory"},
+		{[]string{"--exchange=shop", "--binding=#"}, "--accept mandatory"},
 		{[]string{"--exchange=shop", "--management=off"}, "--accept mandatory"},
 		{[]string{"--exchange=shop", api, "--amqp-user", untagged, "--amqp-password=made-up"}, "--accept mandatory"},
-		{[]string{"--exchange=billing", api}, "--accept alternate-exchange"},
+		{[]string{"--exchange=billing", "--binding=#", api}, "--accept alternate-exchange"},
+		{[]string{"--exchange=billing", api}, "Nothing is copied yet"},
 	}
 	if !a.freeRequeue {
 		cases = append(cases,
@@ -67,7 +68,7 @@ func TestNodeCompatAWaitForConsentEndsWithItsCause(t *testing.T) {
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.boundQueue("orders", "topic", "shop", "order.created", nil)
-	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--exchange=shop")
+	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--exchange=shop", "--binding=#")
 	sourcesWhen(t, site, "it waits", func(s checkedSource) bool { return s.State == awaitingConsent })
 	noError(t, a.ch.QueueBind("orders", "#", "shop", false, nil))
 	sourcesWhen(t, site, "it copies", func(s checkedSource) bool { return s.State == "consuming" && s.Error == "" })

@@ -43,7 +43,7 @@ func (f *sendForm) post(fields ...string) *sendForm {
 	for _, hidden := range regexp.MustCompile(`name="(token|once|seen)" value="([^"]*)"`).FindAllStringSubmatch(f.page, -1) {
 		form.Set(hidden[1], hidden[2])
 	}
-	for i := 0; i < len(fields); i += 2 {
+	for i := 0; i+1 < len(fields); i += 2 {
 		form.Set(fields[i], fields[i+1])
 	}
 

@@ -70,7 +70,7 @@ func TestStatesFollowTheTable(t *testing.T) {
 
 // The scripts name no parameter that is not in the table.
 func TestScriptsNameParameters(t *testing.T) {
-	known := map[string]bool{"contains": true} // of /api/complete, which is no page
+	known := map[string]bool{"contains": true, "format": true, "id": true} // of /api/complete, of a feed, and of a copy's result
 	for _, p := range Parameters() {
 		known[p.Name] = true
 	}

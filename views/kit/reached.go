@@ -39,3 +39,23 @@ func ReachedInFull(r routereport.Reached) string {
 	}
 	return text
 }
+
+// ReachedPath names the column with the queues that got a message.
+const ReachedPath = "$reached"
+
+// reachedLetters is the length up to which that column names further queues.
+const reachedLetters = 24
+
+// ReachedText returns the names that fit a cell, and a count of the others, such as "+2".
+func ReachedText(r routereport.Reached) (text, more string) {
+	names := Receivers(r)
+	shown := min(len(names), 1)
+	for shown < len(names) && len(strings.Join(names[:shown+1], ", ")) <= reachedLetters {
+		shown++
+	}
+
+	if shown < len(names) {
+		more = "+" + Num(len(names)-shown)
+	}
+	return strings.Join(names[:shown], ", "), more
+}

@@ -73,7 +73,7 @@ func (c *Column) label() string {
 		return "Body"
 	case matchPath:
 		return "Match"
-	case ReachedPath:
+	case kit.ReachedPath:
 		return "Reached"
 	case checksumPath:
 		return "Body CRC"
@@ -85,7 +85,7 @@ func (c *Column) label() string {
 }
 
 func (c *Column) sortable() bool {
-	return !slices.Contains([]string{matchPath, anyTypePath, checksumPath, ReachedPath}, c.Path) && (c.Path != bodyPath || !c.Automatic)
+	return !slices.Contains([]string{matchPath, anyTypePath, checksumPath, kit.ReachedPath}, c.Path) && (c.Path != bodyPath || !c.Automatic)
 }
 
 func (c *Column) class() string {

@@ -29,7 +29,7 @@ func reachedCell(r *Row, column *Column) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		text, more := ReachedText(*r.Reached)
+		text, more := kit.ReachedText(*r.Reached)
 		{
 			templ_7745c5c3_ElementWriter := templ_7745c5c3_Buffer
 			templ_7745c5c3_Buffer := templ.GetBuffer()

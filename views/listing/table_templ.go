@@ -963,7 +963,7 @@ func row(r Row, l *List, selected bool, zone *time.Location, message func(addres
 		}
 		for i, c := range r.Cells {
 			showsType := l.column(i).showsType(&r.Cells[i])
-			if r.Reached != nil && l.column(i).Path == ReachedPath {
+			if r.Reached != nil && l.column(i).Path == kit.ReachedPath {
 				templ_7745c5c3_Err = reachedCell(&r, l.column(i)).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

@@ -327,7 +327,7 @@ func controls(p Frame) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-		} else if left := s.NotCopied(); left != nil && s.State.Ready() && p.Section != SectionQueues {
+		} else if left := s.NotCopied(); left != nil && (s.State.Ready() || s.State == source.AwaitingConsent) && p.Section != SectionQueues {
 			templ_7745c5c3_Err = notCopied(p, left).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

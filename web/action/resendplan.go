@@ -55,12 +55,14 @@ func PlanResend(ctx context.Context, b Sender, to Destination, c Payload) (*Rese
 	}
 
 	l := &lookup{broker: b, asksForBCC: true}
-	if r.findQueues(ctx, l); r.Refusal != "" {
+	r.findQueues(ctx, l)
+	if r.Refusal != "" {
 		return r, nil
 	}
 
 	var as sender
-	if as.name, as.impersonates = b.User(ctx); as.mayNotSend(c.Header) {
+	as.name, as.impersonates = b.User(ctx)
+	if as.mayNotSend(c.Header) {
 		r.Refusal = "it has the user_id of another user, which only that user or an impersonator may publish; remove that property"
 		return r, nil
 	}

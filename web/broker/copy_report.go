@@ -129,6 +129,9 @@ func (r *copyReport) describe(s *source.Status, c *Consumer, lostAt time.Time) {
 	}
 	if r.LeftOut != nil {
 		s.AddNote(source.NoteLeftOut, leftOutNote(r.LeftOut))
+		if r.LeftOut.Asks && s.State == source.Consuming { // its queue is read, but has no binding
+			s.State = source.AwaitingConsent
+		}
 	}
 
 	s.Copying = new(r.Copying)

@@ -35,7 +35,7 @@ func (c *client) sendMandatory(t *testing.T, exchange, key string, headers amqp.
 func (r *running) untilLeftOut(t *testing.T, words string) source.LeftOut {
 	t.Helper()
 	return *r.untilStatus(t, "the copy leaves out "+words, func(s source.Status) bool {
-		return s.State.Ready() && s.NotCopied() != nil && strings.Contains(s.NotCopied().Text, words)
+		return s.State != source.Connecting && s.NotCopied() != nil && strings.Contains(s.NotCopied().Text, words)
 	}).NotCopied()
 }
 
@@ -92,7 +92,7 @@ func TestNodeCompatARoutedCopyAsksBesideAnAlternateExchange(t *testing.T) {
 	cfg.KeepsRouting = false // as with --exchange, which would take "#" if that passed
 
 	r := run(t, cfg)
-	if left := r.untilLeftOut(t, "alternate exchange"); !left.Asks || r.Status().Copying.Bindings != 0 {
+	if left := r.untilLeftOut(t, "alternate exchange"); !left.Asks || r.Status().Copying.Bindings != 0 || r.Status().State != source.AwaitingConsent {
 		t.Fatalf("got %+v and %+v, want a question and no binding", left, r.Status().Copying)
 	}
 

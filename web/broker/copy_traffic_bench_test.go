@@ -39,7 +39,8 @@ func BenchmarkAllTraffic(b *testing.B) {
 		for _, kind := range []string{"without", "copies", "firehose"} {
 			n.Do(b, http.MethodPut, "vhosts/%2F", map[string]any{"tracing": kind == "firehose"})
 			finish := func() uint64 { return pacedMessages }
-			if began := time.Now(); kind != "without" {
+			if kind != "without" {
+				began := time.Now()
 				finish = watchByCopy(b, cfg)
 				starts[kind] = max(starts[kind], time.Since(began))
 			}

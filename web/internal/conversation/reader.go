@@ -71,7 +71,8 @@ func (r *reader) lookUp(ctx context.Context, of []appearance, condition func([]a
 			n /= 2
 		}
 		text := condition(of[:n])
-		if of = of[n:]; text == "" {
+		of = of[n:]
+		if text == "" {
 			continue
 		}
 

@@ -6,13 +6,13 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/routereport"
-	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listwidth"
 )
 
 const (
 	exchangePath = "$exchange"
-	reachedPath  = listing.ReachedPath
+	reachedPath  = kit.ReachedPath
 )
 
 // Traffic describes a list of all that is published in a virtual host.
@@ -59,7 +59,7 @@ func (l *Layout) leastRouteSteps(path string) int {
 // reachedCell has the text that the row shows, so that the column is measured like any other.
 func (l *Layout) reachedCell(m archive.Message) Cell {
 	reached := l.request.Traffic.Reached(m)
-	text, more := listing.ReachedText(reached)
+	text, more := kit.ReachedText(reached)
 	return Cell{Cell: query.Cell{Set: text != "", Text: []byte(text)}, Excerpt: Excerpt{After: text}, More: more, Reached: &reached}
 }
 

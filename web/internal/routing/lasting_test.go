@@ -85,10 +85,10 @@ func TestLastingKeysAgreeWithRouting(t *testing.T) {
 		twins, partial := lastingKeysOf(m, "x")
 		kind := m.exchanges["x"].Type
 		for _, text := range keys {
-			copied := kind == Fanout && len(twins) > 0 ||
+			copied := (kind == Fanout && len(twins) > 0) ||
 				slices.ContainsFunc(twins, func(twin string) bool { return key{twin, kind == Topic}.covers(key{text: text}) == Yes })
 			routed := m.Route(Message{Exchange: "x", Key: text}).Reaches("q") == Yes
-			if copied && !routed || routed && !copied && !partial {
+			if (copied && !routed) || (routed && !copied && !partial) {
 				t.Fatalf("%q with twins %q, partial %t: key %q is copied: %t, routed: %t", statements, twins, partial, text, copied, routed)
 			}
 		}

@@ -89,8 +89,8 @@ func (p Plan) Firehose() (firehose *Binding, copies Plan) {
 
 // unacceptedRisk says why a copy could take messages from others once an application's binding is removed, or returns "".
 func unacceptedRisk(exchange string, accepted []source.Risk, m management.Facts, b source.Broker) string {
-	if alternate := m.AlternateUpstream(exchange, b); !slices.Contains(accepted, source.RiskAlternate) {
-		switch {
+	if !slices.Contains(accepted, source.RiskAlternate) {
+		switch alternate := m.AlternateUpstream(exchange, b); {
 		case alternate.Answer == routing.Unknown:
 			return fmt.Sprintf("exchange %q may have an alternate exchange", exchange)
 		case alternate.Name == exchange:
@@ -150,7 +150,8 @@ func (p *routedPlanner) limited() Plan {
 		if b.Skip != "" {
 			continue
 		}
-		if usable++; usable > mostRouted {
+		usable++
+		if usable > mostRouted {
 			reason := fmt.Sprintf("bindings of exchange %q are beyond the limit of %s", b.Exchange, plural.Of(mostRouted, "binding"))
 			p.plan[i] = &Binding{ID: b.ID, Skip: reason, overLimit: true}
 		}

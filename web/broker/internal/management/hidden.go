@@ -30,7 +30,9 @@ func withDepths(query url.Values) url.Values {
 // often has some, which are no more missing than a message that is being published. Those that are stuck never become
 // fewer. If they have only just appeared, it counts whether any message has lately left the queue.
 func (t Totals) inTransit() bool {
-	all, ready, unacked := t.AllBefore.Samples, t.ReadyBefore.Samples, t.UnackedBefore.Samples
+	all := t.AllBefore.Samples
+	ready := t.ReadyBefore.Samples
+	unacked := t.UnackedBefore.Samples
 	hiddenAt := func(i int) int { return all[i].Sample - ready[i].Sample - unacked[i].Sample }
 
 	for i := 1; i < min(len(all), len(ready), len(unacked)); i++ {
