@@ -36,7 +36,7 @@ func (r *PageRequest) answers(x *Matcher, s archive.Snapshot, columns archive.Co
 	a := &answers{plan: p.plan(x.filter.root), cache: r.matchCache(x, columns)}
 	a.asks = p.readers
 	settled := x.filter.MatchesAll() || x.shaped && x.filter.byShape
-	if n := len(a.asks); n > mostColumns || n == 0 && !settled && !p.damage && !p.indexed {
+	if n := len(a.asks); n > mostColumns || n == 0 && !settled && !p.damage && !p.indexed && !p.marks {
 		if !a.cache.enabled() {
 			return nil
 		}

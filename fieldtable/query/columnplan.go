@@ -49,6 +49,7 @@ type planner struct {
 	layouts  archive.LayoutReader // of all plans that it makes
 	damage   bool                 // one of them asks for damage
 	indexed  bool                 // one of them asks the index
+	marks    bool                 // one of them asks the archive's marks
 	negated  bool                 // the node being planned is under an odd number of NOTs
 }
 
@@ -78,6 +79,10 @@ func (p *planner) withoutIndex(n node) plan {
 			return &planDamage{planner: p}
 		}
 	case *condition:
+		if marks := newPlanNoTime(n); marks != nil {
+			p.marks = true
+			return marks
+		}
 		shape := p.byShape(n)
 		if !columnable(n) {
 			return withReceivedSince(n, shape)

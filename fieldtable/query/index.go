@@ -18,14 +18,15 @@ const IndexVersion = 14
 
 // The sections of a segment's index. They share their names with columns, so each is written like no operand.
 const (
-	sectionWords     = "words, part "      // and its number
-	sectionDamage    = "words, damage"     // see wordIndexer
-	sectionBodyWords = "body words, part " // and its number
-	sectionOddBodies = "body words, odd"
-	sectionKinds     = "summary, kinds"
-	sectionCauses    = "summary, causes"
-	sectionTime      = "summary, time"
-	sectionExtremes  = "extremes, " // and an operand
+	sectionWords      = "words, part "      // and its number
+	sectionDamage     = "words, damage"     // see wordIndexer
+	sectionBodyWords  = "body words, part " // and its number
+	sectionOddBodies  = "body words, odd"
+	sectionKinds      = "summary, kinds"
+	sectionTimedKinds = "summary, kinds by $time"
+	sectionCauses     = "summary, causes"
+	sectionTime       = "summary, time"
+	sectionExtremes   = "extremes, " // and an operand
 )
 
 // SegmentIndex is what an archive.IndexedShelf keeps of a sealed segment.

@@ -33,6 +33,9 @@ type summarizer struct {
 type kindSummary struct {
 	Kind
 	received instants
+	// timed and times are the same on the clock $time.
+	timed Kind
+	times instants
 }
 
 type causeSummary struct {
@@ -58,7 +61,7 @@ func (z *summarizer) add(s *Scratch, m archive.Message, shelvedShape uint16) {
 		z.addCause(s, at)
 	}
 	if !z.kinds.Overflowed() {
-		z.addKind(m, shelvedShape)
+		z.addKind(m, at, shelvedShape)
 	}
 }
 
@@ -77,13 +80,17 @@ func (z *summarizer) addCause(s *Scratch, at time.Time) {
 	}
 }
 
-func (z *summarizer) addKind(m archive.Message, shelvedShape uint16) {
+func (z *summarizer) addKind(m archive.Message, at time.Time, shelvedShape uint16) {
 	z.names.readName(m)
 	z.key = binary.AppendUvarint(appendBytes(z.key[:0], z.names.key), uint64(shelvedShape))
 	if e := z.kinds.Add(z.key, 1); e != nil {
 		second := m.Received().Truncate(time.Second)
 		z.names.add(&e.Payload.Kind, m.Seq(), second, m.Marks().Damaged)
 		e.Payload.received.add(second)
+
+		second = time.Unix(0, at.UnixNano()).Truncate(time.Second) // as the operand has it
+		z.names.add(&e.Payload.timed, m.Seq(), second, m.Marks().Damaged)
+		e.Payload.times.add(second)
 	}
 }
 
@@ -95,9 +102,11 @@ func (z *summarizer) finish(section func(name string, data []byte)) {
 		section(sectionExtremes+"$size", appendExtremes(nil, z.sizes))
 	}
 	if !z.kinds.Overflowed() {
-		section(sectionKinds, appendEntries(z.kinds, func(dst []byte, k *kindSummary) []byte {
-			return k.received.append(binary.AppendUvarint(binary.AppendUvarint(dst, k.Damaged), k.Newest-z.segment.First()))
-		}))
+		appendKind := func(dst []byte, k *Kind, times *instants) []byte {
+			return times.append(binary.AppendUvarint(binary.AppendUvarint(dst, k.Damaged), k.Newest-z.segment.First()))
+		}
+		section(sectionKinds, appendEntries(z.kinds, func(dst []byte, k *kindSummary) []byte { return appendKind(dst, &k.Kind, &k.received) }))
+		section(sectionTimedKinds, appendEntries(z.kinds, func(dst []byte, k *kindSummary) []byte { return appendKind(dst, &k.timed, &k.times) }))
 	}
 	if !z.causes.Overflowed() && !z.truncated {
 		section(sectionCauses, appendEntries(z.causes, func(dst []byte, g *causeSummary) []byte {
@@ -127,7 +136,10 @@ func appendEntries[P any](table *heavy.Table[P], appendRest func([]byte, *P) []b
 
 // addSummary counts all messages of g by its index, if it can.
 func (c *kindCounter) addSummary(g archive.Segment) bool {
-	section := varints(c.index.section(g, sectionKinds))
+	if c.summary == "" {
+		return false
+	}
+	section := varints(c.index.section(g, c.summary))
 	if section == nil {
 		return false
 	}

@@ -100,7 +100,16 @@ func TestIndexAnswersAsReadingDoes(t *testing.T) {
 			for n := range messages {
 				m, body := indexedMessage(r, n)
 				appendWithBody(a.Writer(), &m, body)
+				if n < messages/4 && n%7 == 0 {
+					a.MarkNoTime(a.Snapshot().Last())
+				}
 				cfg.Shelf.(*indexedDrawer).fill(a)
+			}
+			for _, filter := range []string{"", WithoutTime, WithTime, "NOT $no_time = true AND a IS NULL", "$no_time IS NULL OR $size > 20"} {
+				for _, omits := range []bool{false, true} {
+					req := PageRequest{Budget: time.Hour, ArchiveDialect: cfg.Dialect, OmitNoTime: omits}
+					sameFailures(t, a.Snapshot(), compile(t, filter), req, Axis{testTime, time.Minute, 10})
+				}
 			}
 			for range testtier.Pick(15, 120) {
 				filter := indexedFilter(r, 2, messages)
@@ -131,6 +140,13 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 			seqs(sorted.Messages), sorted.Matched, errTimeline, errCauses, errSorted)}
 		for cause, g := range causes.Groups {
 			got[cause] = fmt.Sprint(describe(g.Timeline), g.Example, g.Publishers, g.Text)
+		}
+
+		limited, errLimited := Parts{{q, s, r}}.CountLimited(t.Context(), operand(t, "$failure.type"))
+		kinds, errKinds := Parts{{q, s, r}}.Kinds(t.Context(), nil, operand(t, "$time"), Axis{testTime, time.Minute, 10})
+		got["counts"] = fmt.Sprint(limited, errLimited, kinds.Matched, errKinds)
+		for _, k := range kinds.Kinds {
+			got[fmt.Sprint(k.Values, k.Layout(), k.Shape == nil)] = fmt.Sprint(k.Count, k.Damaged, k.First.Unix(), k.Last.Unix(), k.Newest, k.Bars)
 		}
 		return got
 	}
@@ -163,6 +179,51 @@ func TestIndexSparesTheSegments(t *testing.T) {
 		if err != nil || p.Matched != 1 || q.WholeWordsFirst() != wholeWords || segments > 0 || parts > 20 {
 			t.Errorf("%s: %d found in %d segments and %d parts, %v", filter, p.Matched, segments, parts, err)
 		}
+	}
+}
+
+// A few messages that are damaged or have no time must not make a question read the others.
+func TestEverydayQuestionsFetchNoSegment(t *testing.T) {
+	d := newIndexedDrawer(nil)
+	a := archive.New(archive.Config{MaxBytes: 2 << 20, SegmentBytes: 64 << 10, Shelf: d})
+	for i := range 40_000 {
+		table := encode.Table(func(e *encode.Encoder) { e.Str("tenant", []string{"acme", "globex"}[i%2]) })
+		if i%500 == 0 {
+			table[len("1234\x06tenant")] = '?' // no type
+		}
+		appendWithBody(a.Writer(), &testMessage{received: testTime, bodySize: 2, table: table}, []byte("{}"))
+		if i < 10 {
+			a.MarkNoTime(a.Snapshot().Last())
+		}
+		d.fill(a)
+	}
+	of := func(filter string) Parts { return Parts{{compile(t, filter), a.Snapshot(), PageRequest{}}} }
+
+	for name, c := range map[string]struct {
+		ask  func() (uint64, error)
+		want uint64
+	}{
+		"limits of a header":  {func() (uint64, error) { return of("tenant = acme").CountLimited(t.Context(), operand(t, "tenant")) }, 0},
+		"limits of a failure": {func() (uint64, error) { return of("$failure.reason = rejected").CountLimited(t.Context()) }, 0},
+		"messages without a time": {func() (uint64, error) {
+			n, err := compile(t, WithoutTime).Count(t.Context(), a.Snapshot(), PageRequest{})
+			return n.Matched, err
+		}, 10},
+		"kinds by $time": {func() (uint64, error) {
+			kinds, err := of("").Kinds(t.Context(), nil, operand(t, "$time"), Axis{testTime, time.Minute, 10})
+			return kinds.Matched, err
+		}, 40_000},
+	} {
+		before := d.fetched.Load() + d.parts.Load()
+		got, err := c.ask()
+		if fetched := d.fetched.Load() + d.parts.Load() - before; err != nil || got != c.want || fetched > 0 {
+			t.Errorf("%s: got %d, %v after %d fetches, want %d after none", name, got, err, fetched, c.want)
+		}
+	}
+
+	before := d.fetched.Load() + d.parts.Load()
+	if _, err := of("$body.a = 1").CountLimited(t.Context()); err != nil || d.fetched.Load()+d.parts.Load() == before {
+		t.Errorf("a question about bodies fetches nothing (%v), so the counts above prove nothing", err)
 	}
 }
 

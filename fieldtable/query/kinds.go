@@ -88,6 +88,7 @@ func (p Parts) Kinds(ctx context.Context, second Parts, clock *Operand, axis Axi
 			c := newKindCounter(&both[part].Request, both[part].Snapshot, columns)
 			c.table, c.axis, c.part, c.second = table, axis, part, part >= len(p)
 			c.request = &both[part].Request
+			c.summary = kindsSection(clock)
 			if clock != nil {
 				c.clock = newClockReader(clock, &both[part].Request)
 			}
@@ -146,6 +147,7 @@ type kindCounter struct {
 	columns  [kindProperties]*columnReader
 	seconds  *secondsReader
 	clock    *clockReader // nil: the time of receipt
+	summary  string       // the index's section for that clock, or ""
 	request  *PageRequest
 	layouts  archive.LayoutReader
 	index    indexReader
@@ -162,6 +164,16 @@ type kindCounter struct {
 	key    []byte                           // scratch
 	values [kindProperties][][]byte         // scratch: the encoded values, by code
 	coded  map[codedKind]*heavy.Entry[Kind] // scratch, of one segment
+}
+
+func kindsSection(clock *Operand) string {
+	switch {
+	case clock == nil:
+		return sectionKinds
+	case clock.text == "$time":
+		return sectionTimedKinds
+	}
+	return ""
 }
 
 // digestSize is enough of a SHA-256 that no two layouts share it.
@@ -290,11 +302,12 @@ func (c *kindCounter) addInstants(k *Kind, newest uint64, received *storedInstan
 
 // segment looks at a value once for all messages that have it.
 func (c *kindCounter) segment(g archive.Segment, matches []int32) {
-	if c.clock != nil || c.request.omitsSome(g) { // summaries and columns have the time of receipt only
-		showEach(c, g, matches)
+	omits := c.request.omitsSome(g)
+	if !omits && len(matches) == g.Len() && c.addSummary(g) {
 		return
 	}
-	if len(matches) == g.Len() && c.addSummary(g) {
+	if c.clock != nil || omits { // columns have the time of receipt only
+		showEach(c, g, matches)
 		return
 	}
 	seconds := c.seconds.of(g)

@@ -49,11 +49,9 @@ func (r *PageRequest) timeOf(s *Scratch) time.Time {
 }
 
 // omitsSome reports whether r omits a message of g. The summaries of an index are then of no use.
-func (r *PageRequest) omitsSome(g archive.Segment) bool {
-	if !r.OmitNoTime {
-		return false
-	}
+func (r *PageRequest) omitsSome(g archive.Segment) bool { return r.OmitNoTime && hasUntimed(g) }
 
+func hasUntimed(g archive.Segment) bool {
 	last := min(g.Origin().LastNoTime(), seqAt(g, g.Len()-1))
 	for seq := g.First(); seq <= last; seq++ {
 		if g.Origin().NoTime(seq) {

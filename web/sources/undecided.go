@@ -3,6 +3,7 @@ package sources
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -71,22 +72,17 @@ func (c *UndecidedCount) add(v View, m archive.Message, limited bool) {
 }
 
 // CountLimited counts the messages that an answer to q lacks because of headerglass's own limits on bodies: the filter
-// cannot decide them, or they match and one of the values cannot be read. It reads every match again, so call it only
-// for an answer that has met such a message, or may have.
-func (v View) CountLimited(ctx context.Context, q Query, values ...*query.Operand) (n uint64, err error) {
-	r := q.whole()
-	r.IncludeDamaged = true
+// cannot decide them, or they match and one of the values, which may be nil, cannot be read. If the question names the
+// body, it reads every match again, so call it only for an answer that has met such a message, or may have.
+func (v View) CountLimited(ctx context.Context, q Query, values ...*query.Operand) (uint64, error) {
+	ctx, end, err := v.ask(ctx, math.MaxInt64)
+	if err != nil {
+		return 0, err
+	}
+	defer end()
 
-	var scratch query.Scratch
-	err = v.eachStored(ctx, q.Filter, r, func(m archive.Message) error {
-		dialect := cmp.Or(q.Dialect, v.DialectOf(m))
-		unread := func(o *query.Operand) bool { return o != nil && o.StopsAtLimit(m, dialect, &scratch) }
-		if q.Filter.StopsAtLimit(m, dialect, &scratch) || slices.ContainsFunc(values, unread) {
-			n++
-		}
-		return nil
-	})
-	return n, err
+	values = slices.DeleteFunc(slices.Clone(values), func(o *query.Operand) bool { return o == nil })
+	return v.parts(q.Filter, q.whole()).CountLimited(ctx, values...)
 }
 
 // GroupsByBodyField reports whether By may be unreadable, which [View.Failures] does not tell.
