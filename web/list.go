@@ -82,7 +82,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 // the opened message; the zero Message opens none.
 func (s *Server) listPage(r *http.Request, req params.Request, selected archive.Message) (listing.Page, error) {
 	ctx := r.Context()
-	p := listing.Page{Frame: s.frame(&req), Sources: s.overview(), ShowsBindings: s.opensExchangesOf(req.View)}
+	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
 	p.Bar = listing.QueryBar{Query: req.Q, Run: s.runOf(&req), Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
 	p.Bar.Reading = otherReading(ctx, &req)

@@ -33,6 +33,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 		Heartbeat:          s.cfg.Pick != nil,
 		PlanCountsDelivery: s.cfg.Actions != nil && acting.PlanCountsDelivery(req.View),
 		Qualifier:          req.View.Qualifier(),
+		OpensExchanges:     s.opensExchangesOf(req.View),
 		NoFailures:         s.failed.None(req.View),
 		Holds:              acting.Holds(s.cfg.Actions, req.View, s.base),
 

@@ -88,6 +88,11 @@ func (f *brokerSource) named() int {
 // endless reports whether the source is a copy, which has no end.
 func (f *brokerSource) endless() bool { return f.Exchange != "" || f.Traffic }
 
+// incompleteTraffic is incomplete for all traffic, whose ordinary end is an interrupt.
+func incompleteTraffic(ctx context.Context, stderr io.Writer, covered sources.Coverage) error {
+	return incomplete(context.WithoutCancel(ctx), stderr, covered, brokerAdvice(covered))
+}
+
 // several reports whether the flags can name more than one queue.
 func (f *brokerSource) several() bool {
 	return f.DeadLetters || len(f.Queue) > 1 || slices.ContainsFunc(f.Queue, isPattern)

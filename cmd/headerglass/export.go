@@ -87,8 +87,8 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, q sources.Query) error {
 	const largestSeq = 999_999_999 // it is unknown, and decides how wide the numbers in a zip's names are
 	var covered sources.Coverage
-	var unsearched *string // nil for a copy, which has no end to fall short of
-	if !c.endless() {
+	var unsearched *string // nil for an exchange, which has no end to fall short of
+	if c.Exchange == "" {
 		unsearched = new(string)
 	}
 	var cut answer.CutBodies
@@ -123,6 +123,9 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	c.wrote(std, plural.Of(written, "message"))
 	cut.Warn(std.err, brokerBodyHint)
 	printHints(std.err, a.Hints(covered), written == 0)
+	if c.Traffic {
+		return incompleteTraffic(ctx, std.err, covered)
+	}
 	if endless {
 		return nil
 	}

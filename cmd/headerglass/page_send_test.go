@@ -150,7 +150,7 @@ func TestNodeSendACopyOnThePage(t *testing.T) {
 	user.retype(`[data-name="tenant"] .value`, "nobody")
 	user.reads("#reach", "It reaches no queue.")
 	user.hit("Send again to exchange tenants")
-	user.reads("#result", "It was returned")
+	user.reads("#result", "No queue has it: the broker returned it")
 
 	user.leave()
 	end()
@@ -283,8 +283,8 @@ func TestNodePublishEditsOneMessage(t *testing.T) {
 	wantSaid(t, errs, "nothing was published", "not a valid int8")
 
 	out, errs := a.ask(exitOK, "publish", file, "--yes", "--to", "orders", "--fresh", "--set", "retries=0", "--unset", "raw", "--unset", "$message_id")
-	if lines := strings.Split(strings.TrimSpace(out+errs), "\n"); len(lines) != 2 {
-		t.Errorf("got %q, want the target and the outcome", lines)
+	if lines := strings.Split(strings.TrimSpace(out+errs), "\n"); len(lines) != 3 || !strings.Contains(lines[1], `"headerglass.to.orders"`) {
+		t.Errorf("got %q, want the target, the exchange that stays, and the outcome", lines)
 	}
 	wantSaid(t, out, `1 message to queue "orders"`, `with routing key "order.placed"`, "1 message confirmed")
 	want := amqp.Table{"i": int32(0), "small": int16(-2), "retries": int8(0)}

@@ -212,6 +212,9 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err != nil {
 		return unlessClosedPipe(err)
 	}
+	if c.Traffic && ctx.Err() != nil {
+		return incompleteTraffic(ctx, std.err, covered)
+	}
 	if c.Follow && ctx.Err() != nil {
 		return nil
 	}

@@ -120,7 +120,7 @@ func (s Source) lack() string {
 	}
 
 	switch {
-	case s.Scan.Asking:
+	case s.Scan.Asking, s.State == source.AwaitingConsent:
 		parts = append(parts, "asks first")
 	case s.Error != "":
 		parts = append(parts, "reading has failed")

@@ -19,8 +19,6 @@ type Page struct {
 	Sources []Source
 	// LeftOut is nil unless the list is a search of all queues.
 	LeftOut *LeftOut
-	// ShowsBindings is set if the exchanges that lead to an empty queue can be opened.
-	ShowsBindings bool
 }
 
 // InPart reports whether something on the page has not been counted to the end.

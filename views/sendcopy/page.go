@@ -224,7 +224,7 @@ func (r *Result) text(zone *time.Location) string {
 	case r.Outcome == Confirmed:
 		return sent + ". It is confirmed, but unverified: " + r.Reason + "."
 	case r.Outcome == Returned:
-		return sent + ". It was returned, so no queue has it: " + r.Reason + "."
+		return sent + ". No queue has it: " + r.Reason + "."
 	case r.Outcome == Unknown:
 		return sent + ". It was not confirmed, and may or may not arrive: " + r.Reason + "."
 	case r.Outcome == Refused:

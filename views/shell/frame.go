@@ -29,6 +29,8 @@ type Frame struct {
 	Now                 time.Time // what relative times count from; zero leaves them out
 	// PlanCountsDelivery says that planning an action costs messages a delivery, so that the user is asked first.
 	PlanCountsDelivery bool
+	// OpensExchanges says that the exchanges around the page's only source can be opened.
+	OpensExchanges bool
 	// NoFailures says that no stored message records a failure.
 	NoFailures bool
 	// SourceNames has all sources, if there can be several.

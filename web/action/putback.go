@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -61,7 +63,7 @@ func PlanPutBack(ctx context.Context, b Broker, queue string, messages []Message
 
 	p.Content, p.MayHoldMessages = p.describeContent(ctx)
 	p.Lines = append([]string{p.Content}, p.plan.Details("publish")...)
-	p.Remarks = p.plan.Summary("publish")
+	p.Remarks = append(p.plan.Summary("publish"), p.routeRemarks()...)
 	return p, nil
 }
 
@@ -110,6 +112,16 @@ func (p *PutBack) check(ctx context.Context) error {
 	}
 	p.plan.complete()
 	return nil
+}
+
+// routeRemarks say what a route leaves on the broker, and what it asks of consumers.
+func (p *PutBack) routeRemarks() []string {
+	if !slices.ContainsFunc(p.messages, func(m putBackMessage) bool { return m.route != nil && m.route.kind == byExchange }) {
+		return p.plan.RouteRemarks
+	}
+
+	declared := fmt.Sprintf("The route is the exchange %q, which stays as long as the queue.", ownExchangePrefix+p.target.queue)
+	return []string{strings.Join(append([]string{declared}, p.plan.RouteRemarks...), " ")}
 }
 
 // noteUnadmitted finds the messages that the check of the target has taken out for lack of room.

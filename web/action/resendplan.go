@@ -67,7 +67,7 @@ func PlanResend(ctx context.Context, b Sender, to Destination, c Payload) (*Rese
 		return r, nil
 	}
 	for _, caveat := range b.Caveats(r.message) {
-		r.Warnings = append(r.Warnings, "It is among the messages "+caveat+".")
+		r.Warnings = append(r.Warnings, "It is a message "+caveat+".")
 	}
 
 	if to.ToQueue {
@@ -161,7 +161,7 @@ func (r *Resend) checkQueue(ctx context.Context, l *lookup, c Payload) (err erro
 		r.Key = string(m.out.publication(m.route.kind).RoutingKey)
 	}
 
-	r.Warnings = append(r.Warnings, p.plan.Risks()...)
+	r.Warnings = slices.Concat(r.Warnings, p.plan.Risks(), p.routeRemarks())
 	if p.plan.needsBCC() {
 		r.Risk = source.RiskBCC
 	}

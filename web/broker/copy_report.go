@@ -17,6 +17,8 @@ type copyHistory struct {
 	diverted string // a note
 	// leftOut is set once a routed copy has run, and so has missed messages.
 	leftOut bool
+	// resumed is set if the archive has messages of an earlier run. Nothing records what that one left out.
+	resumed bool
 
 	failedDeclares int          // of a durable queue, in a row
 	beganAgain     bool         // the last session has ended for a safer kind of queue
@@ -83,7 +85,7 @@ func (k *copier) report() {
 
 	// Until a message is stored, the source has as good as just begun.
 	k.history.leftOut = r.LeftOut != nil || (k.history.leftOut && k.s.c.counts.stored.Load() > 0)
-	r.EverLeftOut = k.history.leftOut
+	r.EverLeftOut = k.history.leftOut || (k.history.resumed && (k.cfg.AllTraffic || k.cfg.mayRoute()))
 	k.s.c.status.copying(&r)
 }
 
@@ -156,7 +158,7 @@ func (r *copyReport) describe(s *source.Status, c *Consumer, lostAt time.Time) {
 func leftOutNote(left *source.LeftOut) string {
 	switch {
 	case left.Tracing == nil:
-		return left.Text
+		return strings.TrimSpace(left.Text + " " + left.Remedy)
 	case left.Tracing.NoTrace != "":
 		return left.Text + " " + left.Tracing.NoTrace
 	}

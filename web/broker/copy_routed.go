@@ -27,11 +27,14 @@ type routedConsent struct {
 const widerCost = "Publishers that set mandatory then no longer get them back."
 
 // mayRoute reports whether a routed copy may stand in for "#". A command's copy stays as it was asked for.
+func (cfg *Config) mayRoute() bool {
+	return cfg.Exchange != "" && cfg.namesNoKey && cfg.Asks && !cfg.ExitOnError && !preflight.FedByBroker(cfg.Exchange)
+}
+
 func (k *copier) mayRoute(m management.Facts) bool {
-	cfg := k.cfg
 	known := m.Bindings != nil && m.Topology.Routes().Complete()
 	harmless := preflight.RoutesToOneQueue(k.facts.Exchange.Type) == no
-	return cfg.namesNoKey && cfg.Asks && !cfg.ExitOnError && known && harmless && !preflight.FedByBroker(cfg.Exchange)
+	return k.cfg.mayRoute() && known && harmless
 }
 
 // chooseRouted replaces the plan for "#" and its facts, unless that may run. previous is the plan of the last check.
@@ -79,10 +82,10 @@ func windowRisks() []source.Risk { return []source.Risk{source.RiskAlternate, so
 // reportRouted says what a routed copy misses.
 func (k *copier) reportRouted(r *copyReport) {
 	if k.question != "" {
-		r.LeftOut = &source.LeftOut{Text: "Nothing is copied yet. " + k.question, Asks: true}
+		r.LeftOut = &source.LeftOut{Text: "Nothing is copied yet. " + k.question, Asks: true, Remedy: toDo("continue", k.cfg.Remedies.Key)}
 		return
 	}
-	if k.plan.MatchesAll() || k.trouble != "" {
+	if k.plan.MatchesAll() {
 		return
 	}
 
@@ -91,9 +94,17 @@ func (k *copier) reportRouted(r *copyReport) {
 		text = fmt.Sprintf("Nothing is copied, because exchange %q leads to no lasting queue.", k.cfg.Exchange)
 	}
 	r.LeftOut = &source.LeftOut{Text: strings.TrimSpace(text + " " + skippedSentence(k.plan))}
-	if k.mayWiden && !slices.ContainsFunc(k.plan, isDenied) {
+	if k.mayWiden && k.trouble == "" && !slices.ContainsFunc(k.plan, isDenied) {
 		r.LeftOut.WiderCost = widerCost
+		r.LeftOut.Remedy = toDo("copy those too", k.cfg.Remedies.forRisk(source.RiskMandatory))
 	}
+}
+
+func toDo(goal, remedy string) string {
+	if remedy == "" {
+		return ""
+	}
+	return "To " + goal + ", " + remedy + "."
 }
 
 func isDenied(b *copyplan.Binding) bool { return b.Denied }

@@ -78,7 +78,7 @@ func caveats() []caveat {
 			},
 		},
 		{
-			"with an expiration: a queue drops or dead-letters them when it has passed", false,
+			"with an expiration: a queue drops or dead-letters a message once that has passed", false,
 			func(_ *Publisher, m Publication) bool { set, valid := expirationOf(m); return set && valid },
 		},
 		{

@@ -90,7 +90,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 		r.Counted(status.Stored)
 	}
 	covered := coverageAtEnd(status)
-	if !b.finished.Load() && covered.Why != sources.ShortWindow {
+	if !b.finished.Load() && !cfg.AllTraffic && covered.Why != sources.ShortWindow {
 		covered.Why, covered.TotalKnown = sources.ShortWindow, false
 	}
 	return covered, err

@@ -207,6 +207,11 @@ func (p *picker) sameCopy(cfg *broker.Config) (string, error) {
 		if !copiesExchange(open) || open.Exchange != cfg.Exchange || open.VHost != cfg.VHost {
 			continue
 		}
+		if open.KeepsRouting && m.Status().Stored == 0 { // a click has shown nothing, so the user's key takes its place
+			p.opened = slices.DeleteFunc(p.opened, func(other string) bool { return other == name })
+			p.supervisor.Stop(name)
+			return "", nil
+		}
 		if !slices.Equal(open.Bindings, cfg.Bindings) {
 			return "", fmt.Errorf("the exchange %q is being copied with another binding key; close %s first", cfg.Exchange, p.labels([]string{name})[0])
 		}
