@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -138,6 +139,12 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 		} else {
 			_ = d.Reject(false)
 		}
+	})
+	eventual(t, "a new node reports its memory, without which a page reads 10,000 messages", func() bool {
+		var nodes []struct {
+			Used int64 `json:"mem_used"`
+		}
+		return a.node.API(http.MethodGet, "nodes", nil, &nodes) == nil && len(nodes) > 0 && nodes[0].Used > 0
 	})
 	site, end := startPicking(t, a.url, "dlq", "--management", a.management, "--allow-actions", "--journal", a.journal)
 	defer end()

@@ -186,6 +186,14 @@ type Config struct {
 	traceSuffices bool
 }
 
+// Keys returns the binding keys of an exchange's copy.
+func (cfg *Config) Keys() []string {
+	if len(cfg.Bindings) == 0 {
+		return []string{"#"}
+	}
+	return cfg.Bindings
+}
+
 // listsBindings reports whether a copy cannot begin without the management API.
 func (cfg *Config) listsBindings() bool { return cfg.copiesQueue() || cfg.AllTraffic }
 

@@ -168,7 +168,7 @@ func (cfg *Config) complete() error {
 		cfg.Mode = source.Peek
 	}
 	if len(cfg.Bindings) == 0 {
-		cfg.Bindings = []string{"#"}
+		cfg.Bindings = cfg.Keys()
 		cfg.namesNoKey = true
 	}
 	if cfg.Logger == nil {

@@ -163,7 +163,7 @@ func (p *picker) Open(l web.Look) (string, error) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if name := p.supervisor.registry.reader(Spec{Broker: &cfg}); name != "" && (l.AsRouted || l.AllTraffic) {
+	if name := p.readerOf(&cfg); name != "" && (l.AsRouted || l.AllTraffic) {
 		return name, nil // whatever its key, and whoever has opened it
 	}
 	if name, err := p.sameCopy(&cfg); name != "" || err != nil {
@@ -194,30 +194,32 @@ func (p *picker) Open(l web.Look) (string, error) {
 	return name, nil
 }
 
+// readerOf returns the source that reads the queue or the exchange of cfg already, or "".
+func (p *picker) readerOf(cfg *broker.Config) string {
+	return p.supervisor.registry.reader(Spec{Broker: cfg, Demo: p.supervisor.listsDemo()})
+}
+
 // sameCopy returns the open source that copies what cfg would, as after a double click or the browser's Back.
 // An exchange can have only one copy. The caller holds p.mu.
 func (p *picker) sameCopy(cfg *broker.Config) (string, error) {
-	for _, name := range p.opened {
-		m := p.supervisor.member(name)
-		if m == nil || !copiesExchange(cfg) {
-			continue
-		}
-
-		open := m.spec.Broker
-		if !copiesExchange(open) || open.Exchange != cfg.Exchange || open.VHost != cfg.VHost {
-			continue
-		}
-		if open.KeepsRouting && m.Status().Stored == 0 { // a click has shown nothing, so the user's key takes its place
-			p.opened = slices.DeleteFunc(p.opened, func(other string) bool { return other == name })
-			p.supervisor.Stop(name)
-			return "", nil
-		}
-		if !slices.Equal(open.Bindings, cfg.Bindings) {
-			return "", fmt.Errorf("the exchange %q is being copied with another binding key; close %s first", cfg.Exchange, p.labels([]string{name})[0])
-		}
-		return name, nil
+	name := p.readerOf(cfg)
+	m := p.supervisor.member(name)
+	if m == nil || !copiesExchange(cfg) {
+		return "", nil
 	}
-	return "", nil
+
+	open, isPicked := m.spec.Broker, slices.Contains(p.opened, name)
+	switch {
+	case isPicked && open.KeepsRouting && m.Status().Stored == 0: // a click has shown nothing, so the user's key takes its place
+		p.opened = slices.DeleteFunc(p.opened, func(other string) bool { return other == name })
+		p.supervisor.Stop(name)
+		return "", nil
+	case !open.KeepsRouting && slices.Equal(open.Keys(), cfg.Keys()):
+		return name, nil
+	case isPicked:
+		return "", fmt.Errorf("the exchange %q is being copied with another binding key; close %s first", cfg.Exchange, p.labels([]string{name})[0])
+	}
+	return "", fmt.Errorf("the exchange %q has been copied with another binding key since the start; restart headerglass with your key", cfg.Exchange)
 }
 
 // copyRule keeps dead-letter queues that are opened one by one from counting a failure twice.

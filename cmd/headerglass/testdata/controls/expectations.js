@@ -597,9 +597,18 @@ const acting = [
     holds: (_, now, { typed }) => now.queue.includes(typed) || textOf($("#ask")).includes(typed),
   },
   {
-    name: "binding key", selector: "form:has([name=exchange]:required) [name=key]", sample: () => "#", times: 1,
-    does: "the focus on the missing exchange",
-    holds: () => document.activeElement.matches("[name=exchange]:invalid"),
+    name: "binding key", selector: "form:has([name=exchange]:required) [name=key]", changes: ["queue", "filter"], sample: () => "#", times: 1,
+    context: (field) => field.form.elements.exchange.value,
+    does: "the copy of the exchange that is filled in, a question about it, or the focus on the missing exchange",
+    holds: (_, now, { context: exchange }) => {
+      if (!exchange) return document.activeElement.matches("[name=exchange]:invalid");
+      return now.queue.includes(exchange) || $("form.ask [name=anyway]");
+    },
+  },
+  {
+    name: "send a copy", selector: "#send-copy", changes: ["queue", "filter"], times: 1,
+    does: "the form for that message",
+    holds: (before) => $("form#copy") && location.pathname.endsWith(`/m/${seqOf(before.message)}/send`),
   },
   {
     name: "close a queue", label: /^Close ./, selector: "#opened *", turn: 2,
