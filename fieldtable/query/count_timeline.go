@@ -70,14 +70,62 @@ func (q *Filter) Timeline(ctx context.Context, s archive.Snapshot, r PageRequest
 		part := new(Timeline)
 		parts = append(parts, part)
 		index := r.index(columns)
-		return r.visitEach(func(s *Scratch) { part.note(&s.message, r.timeOf(s), axis) },
+		each := r.visitEach(func(s *Scratch) { part.note(&s.message, r.timeOf(s), axis) },
 			func(g archive.Segment) bool { return part.addSummary(index.section(g, sectionTime), axis) })
+		if !r.WholeSeconds || !axis.inSeconds() || r.plain {
+			return each
+		}
+		return &secondsCounter{eachMessage: each, seconds: r.eventSecondsReader(columns), line: part, axis: axis}
 	})
 	var all Timeline
 	for _, part := range parts {
 		all.Add(*part)
 	}
+	if r.WholeSeconds {
+		all.First = all.First.Truncate(time.Second)
+		all.Last = all.Last.Truncate(time.Second)
+	}
 	return all, explain, err
+}
+
+// secondsCounter adds to a timeline from the column of $time. It reads the messages of which that knows no second.
+type secondsCounter struct {
+	*eachMessage
+	seconds *secondsReader
+	line    *Timeline
+	axis    Axis
+	byCode  []uint32 // scratch
+}
+
+func (c *secondsCounter) segment(g archive.Segment, matches []int32) {
+	if c.addWhole(g, matches) {
+		return
+	}
+	column := c.seconds.ofSome(g, len(matches))
+	if column == nil || column.Keyed() {
+		showEach(c, g, matches)
+		return
+	}
+
+	c.byCode = countCodes(c.byCode, column, matches)
+	if omits := c.request.omitsSome(g); omits || c.byCode[archive.Unread] > 0 {
+		codes := column.Codes()
+		var unread []int32
+		for _, i := range matches {
+			if codes[i] == archive.Unread || omits && g.Origin().NoTime(seqAt(g, int(i))) {
+				c.byCode[codes[i]]--
+				unread = append(unread, i)
+			}
+		}
+		showEach(c, g, unread)
+	}
+
+	for code := archive.FirstValue; int(code) < len(c.byCode); code++ {
+		if n := c.byCode[code]; n > 0 {
+			at := secondOf(column.Value(code))
+			c.line.addInstants(&storedInstants{count: uint64(n), first: at, last: at}, c.axis)
+		}
+	}
 }
 
 // Timeline counts the matches by the time in an operand, which is a timestamp or an integer in the dialect's
@@ -171,16 +219,20 @@ type eachMessage struct {
 	whole func(archive.Segment) bool
 }
 
-func (r *PageRequest) visitEach(visit func(*Scratch), whole func(archive.Segment) bool) collector {
+func (r *PageRequest) visitEach(visit func(*Scratch), whole func(archive.Segment) bool) *eachMessage {
 	return &eachMessage{request: r, visit: visit, whole: whole}
 }
 
 func (c *eachMessage) shape(uint16, uint64) bool { return false }
 
 func (c *eachMessage) segment(g archive.Segment, matches []int32) {
-	if c.whole == nil || len(matches) < g.Len() || c.request.omitsSome(g) || !c.whole(g) {
+	if !c.addWhole(g, matches) {
 		showEach(c, g, matches)
 	}
+}
+
+func (c *eachMessage) addWhole(g archive.Segment, matches []int32) bool {
+	return c.whole != nil && len(matches) == g.Len() && !c.request.omitsSome(g) && c.whole(g)
 }
 
 func (c *eachMessage) message(m archive.Message) {

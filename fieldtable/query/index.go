@@ -55,6 +55,8 @@ func BuildIndex(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect, bo
 			readers = append(readers, reader)
 		}
 	}
+	seconds := r.eventSecondsReader(archive.Columns{})
+	seconds.builder.Begin(g.Len())
 	var scratch Scratch
 	for i := range g.Len() {
 		m := here.At(i)
@@ -65,6 +67,7 @@ func BuildIndex(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect, bo
 		scratch.start(d, nil, nil)
 		text.add(&scratch, i, i*wordset.Zones/g.Len(), shelved[here.ShapeAt(i)])
 		summary.add(&scratch, m, shelved[here.ShapeAt(i)])
+		seconds.add(scratch.eventTime(), &seconds.builder)
 		for _, reader := range readers {
 			reader.addIndexed(&scratch, m, here.ShapeAt(i))
 		}
@@ -77,6 +80,7 @@ func BuildIndex(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect, bo
 	}
 	text.finish(section)
 	summary.finish(section)
+	x.Columns = append(x.Columns, seconds.builder.Record(seconds.name()))
 	for _, reader := range readers {
 		x.Columns = append(x.Columns, reader.builder.Record(reader.name))
 	}

@@ -142,6 +142,11 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 			got[cause] = fmt.Sprint(describe(g.Timeline), g.Example, g.Publishers, g.Text)
 		}
 
+		inSeconds := r
+		inSeconds.WholeSeconds = true
+		rounded, _, errRounded := q.Timeline(t.Context(), s, inSeconds, axis)
+		got["in seconds"] = fmt.Sprint(describe(rounded), rounded.NoTime, errRounded)
+
 		limited, errLimited := Parts{{q, s, r}}.CountLimited(t.Context(), operand(t, "$failure.type"))
 		kinds, errKinds := Parts{{q, s, r}}.Kinds(t.Context(), nil, operand(t, "$time"), Axis{testTime, time.Minute, 10})
 		got["counts"] = fmt.Sprint(limited, errLimited, kinds.Matched, errKinds)

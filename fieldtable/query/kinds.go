@@ -91,6 +91,7 @@ func (p Parts) Kinds(ctx context.Context, second Parts, clock *Operand, axis Axi
 			c.summary = kindsSection(clock)
 			if clock != nil {
 				c.clock = newClockReader(clock, &both[part].Request)
+				c.seconds = c.request.eventSecondsReader(columns)
 			}
 			return c
 		},
@@ -306,11 +307,11 @@ func (c *kindCounter) segment(g archive.Segment, matches []int32) {
 	if !omits && len(matches) == g.Len() && c.addSummary(g) {
 		return
 	}
-	if c.clock != nil || omits { // columns have the time of receipt only
+	if c.summary == "" || omits { // there are columns of the clocks that have a summary
 		showEach(c, g, matches)
 		return
 	}
-	seconds := c.seconds.of(g)
+	seconds := c.seconds.ofSome(g, len(matches))
 	if seconds == nil || seconds.Keyed() {
 		showEach(c, g, matches)
 		return

@@ -26,6 +26,8 @@ type PageRequest struct {
 	ArchiveDialect *fieldtable.Dialect
 	// OmitNoTime keeps the messages that have no time out of bars, and of first and last times. They still match.
 	OmitNoTime bool
+	// WholeSeconds rounds the first and the last time of a Timeline by $time down. A column then answers it.
+	WholeSeconds bool
 
 	// The rest is for Page and Top only.
 
