@@ -177,7 +177,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 		}
 	}
 	if err := channels.RetryAtLimit(ctx, func() error { return r.openRoute(ctx, route) }); err != nil {
-		return err
+		return r.publishing.blameAlarm(p, err)
 	}
 
 	p.accepted.largest = r.publishing.largestBody
@@ -185,7 +185,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	err = p.publishOn(ctx, r.publishing, func(yield func(Publication) bool) {
 		messages(func(m action.Message) bool { return yield(Publication(m)) })
 	}, func(o Outcome) { tell(actionOutcome(o)) })
-	if err != nil || ctx.Err() != nil {
+	if err = r.publishing.blameAlarm(p, err); err != nil || ctx.Err() != nil {
 		r.publishing.close(p.closeTimeout)
 		r.publishing = nil
 		return err

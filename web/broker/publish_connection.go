@@ -28,6 +28,7 @@ type publishConnection struct {
 
 	publisher atomic.Pointer[Publisher] // nil between two of them
 	blocked   atomic.Bool               // at any time so far
+	closedAt  atomic.Pointer[string]    // the reason of the alarm at which it was closed
 	watching  sync.WaitGroup
 }
 
@@ -89,11 +90,24 @@ func (c *publishConnection) watchAlarms(alarms <-chan amqp.Blocking) {
 		c.blocked.Store(true)
 		switch p := c.publisher.Load(); {
 		case p == nil: // a permission probe would wait for the end of the alarm
+			c.closedAt.CompareAndSwap(nil, &alarm.Reason)
 			_ = c.Close()
 		case p.Blocked != nil:
 			p.Blocked(p.dialer.Mask(alarm.Reason))
 		}
 	}
+}
+
+// blameAlarm names the alarm that has closed the connection, if any. The broker reports it some time after a probe
+// has published, and so possibly while the next publisher takes over.
+func (c *publishConnection) blameAlarm(p *Publisher, err error) error {
+	if err == nil || c == nil || c.closedAt.Load() == nil {
+		return err
+	}
+
+	reason := p.dialer.Mask(*c.closedAt.Load())
+	p.Blocked(reason)
+	return &Error{Kind: KindLost, Msg: "the broker blocks publishing (" + reason + ")", Err: err}
 }
 
 func (c *publishConnection) onSettled(tag uint64, multiple, accepted bool) {
