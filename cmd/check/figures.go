@@ -50,10 +50,14 @@ func checkCounts(ctx context.Context, out io.Writer) error {
 
 // benchStep prints times and ratios. It fails only if a figure could not be measured. With soak the
 // history has ten million messages instead of one.
-func benchStep(soak bool) func(context.Context, io.Writer) error {
+func (o options) benchStep() func(context.Context, io.Writer) error {
+	if o.against != "" {
+		return func(ctx context.Context, out io.Writer) error { return benchAgainst(ctx, out, o.against) }
+	}
+
 	tags := "siege"
 	figures := slices.Concat(timings(), brokerCostTimings(), sweepTimings())
-	if soak {
+	if o.soak {
 		tags += ",soak"
 		figures = append(figures, soakTimings()...)
 	}

@@ -57,6 +57,7 @@ func main() {
 	flag.BoolVar(&o.gate, "gate", false, "run what CI runs: the linters, and each test once on RabbitMQ 4.2")
 	flag.BoolVar(&o.all, "all", false, "run the release check: every test, with every broker and all seeds")
 	flag.BoolVar(&o.bench, "bench", false, "print times and ratios beside their targets; a miss does not fail")
+	flag.StringVar(&o.against, "against", "", "with -bench: print times beside those of this commit's build instead")
 	flag.StringVar(&o.only, "only", "", "run these steps only, separated by commas")
 	list := flag.Bool("list", false, "list the steps")
 	flag.DurationVar(&o.fuzzTime, "fuzztime", 0, "also fuzz, each target for so long (-all fuzzes for 2s)")

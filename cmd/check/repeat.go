@@ -55,6 +55,7 @@ func (o options) repeatStep(name string) string {
 		{o.gate, "-gate"},
 		{o.all, "-all"},
 		{o.bench, "-bench"},
+		{o.against != "", "-against " + o.against},
 		{o.soak, "-soak"},
 		{o.brokers != "", "-brokers " + o.brokers},
 		{o.fuzzTime > 0, "-fuzztime " + o.fuzzTime.String()},

@@ -37,7 +37,7 @@ func (t tier) runs(s step) bool {
 type options struct {
 	quick, gate, all, bench bool
 	soak, release, clients  bool
-	only, brokers           string
+	only, brokers, against  string
 	fuzzTime                time.Duration
 }
 
@@ -89,7 +89,7 @@ func (o options) steps() []step {
 		{"readme", tierAll, alone, "the README's commands, with the newest release of Go", checkReadme},
 		{"release", tierAll, alone, "archives, packages and the image, as a snapshot", checkRelease},
 		{"siege", tierAll, alone, "the overload test: bounded memory, and every page is served", checkSiege},
-		{"bench", tierBench, alone, "times and ratios beside their targets; a miss does not fail", benchStep(o.soak)},
+		{"bench", tierBench, alone, "times and ratios beside their targets; a miss does not fail", o.benchStep()},
 		{"peers", tierBench, alone, "a history beside VictoriaLogs and ClickHouse, and Parquet beside DuckDB", peersStep(o.soak)},
 		{"coverage", tierNone, alone, "the share of statements that the fast tests and the journeys execute", checkCoverage},
 	}
@@ -102,6 +102,8 @@ func (o options) plan() ([]step, error) {
 		return nil, fmt.Errorf(`-brokers %q is unknown: it is "all" or left out`, o.brokers)
 	case o.quick && (o.all || o.soak || o.brokers != ""):
 		return nil, errors.New("-quick cannot be combined with -all, -soak or -brokers")
+	case o.against != "" && !o.bench:
+		return nil, errors.New("-against needs -bench")
 	case o.gate && (o.quick || o.bench || o.everyTest()):
 		return nil, errors.New("-gate cannot be combined with -quick, -all, -bench, -soak or -brokers")
 	}
@@ -117,7 +119,7 @@ func (o options) plan() ([]step, error) {
 	}
 	added := map[string]bool{
 		"newest": o.everyBroker(), "brokers": o.everyBroker(), "release": o.release, "clients": o.clients,
-		"fuzz": o.fuzzTime > 0, "bench": o.bench, "peers": o.bench, "tools": o.bench, "lake": o.everyTest() && !o.bench,
+		"fuzz": o.fuzzTime > 0, "bench": o.bench, "peers": o.bench && o.against == "", "tools": o.bench, "lake": o.everyTest() && !o.bench,
 	}
 	benchOnly := o.bench && !o.quick && !o.all
 	return slices.DeleteFunc(steps, func(s step) bool {

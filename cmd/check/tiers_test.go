@@ -102,7 +102,7 @@ func TestFigures_NameExistingFunctions(t *testing.T) {
 	for _, names := range functions {
 		all = append(all, names...)
 	}
-	for _, f := range slices.Concat(counts(), timings(), sweepTimings(), soakTimings()) {
+	for _, f := range slices.Concat(counts(), timings(), sweepTimings(), soakTimings(), againstTimings("")) {
 		if name, _, _ := strings.Cut(f.name, "/"); !slices.Contains(all, name) {
 			t.Errorf("there is no function %s", name)
 		}

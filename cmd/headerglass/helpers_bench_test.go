@@ -112,7 +112,7 @@ func answerHas(tb testing.TB, address, text string) bool {
 func buildNowAndThen(b *testing.B, release string) string {
 	dir := b.TempDir()
 	build := exec.CommandContext(b.Context(), "sh", "-ec", `go build -o "$0/now" ./cmd/headerglass
-		git archive "$1" | tar -xC "$0"; cd "$0"; go build -o then ./cmd/headerglass`, dir, release) // #nosec G204 -- a temporary directory
+		git archive "$1" | tar -xC "$0"; cd "$0"; go build -o then ./cmd/headerglass`, dir, release) // #nosec G204 G702 -- a temporary directory, and the developer's commit
 	build.Dir = repository
 	if out, err := build.CombinedOutput(); err != nil {
 		b.Fatalf("%v: %s", err, out)

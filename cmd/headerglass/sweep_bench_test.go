@@ -35,16 +35,8 @@ func BenchmarkSweep(b *testing.B) {
 	program := builtProgram(b)
 	q := startBenchQueues(b, rabbittest.Options{})
 
-	run := func(size int) map[string]time.Duration {
-		s := &sweep{benchQueues: q, b: b, program: program, dir: b.TempDir(), size: size, took: map[string]time.Duration{}}
-		q.fillDeadLetters(b, size, 16)
-		s.readQueue()
-		s.readFiles()
-		s.browse()
-		s.act()
-		return s.took
-	}
-	small, large := run(10_000), run(100_000)
+	small := runSweep(b, q, program, 10_000)
+	large := runSweep(b, q, program, 100_000)
 
 	for b.Loop() { // it is too slow to repeat
 	}
@@ -53,6 +45,17 @@ func BenchmarkSweep(b *testing.B) {
 		b.ReportMetric(1000*large[job].Seconds(), job+"-ms")
 		b.ReportMetric(large[job].Seconds()/small[job].Seconds(), job+"-growth")
 	}
+}
+
+// runSweep returns the time of each job.
+func runSweep(b *testing.B, q *benchQueues, program string, size int) map[string]time.Duration {
+	s := &sweep{benchQueues: q, b: b, program: program, dir: b.TempDir(), size: size, took: map[string]time.Duration{}}
+	q.fillDeadLetters(b, size, 16)
+	s.readQueue()
+	s.readFiles()
+	s.browse()
+	s.act()
+	return s.took
 }
 
 func (s *sweep) file(extension string) string { return filepath.Join(s.dir, "saved."+extension) }

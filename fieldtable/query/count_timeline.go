@@ -112,7 +112,7 @@ func (c *secondsCounter) segment(g archive.Segment, matches []int32) {
 		codes := column.Codes()
 		var unread []int32
 		for _, i := range matches {
-			if codes[i] == archive.Unread || omits && g.Origin().NoTime(seqAt(g, int(i))) {
+			if codes[i] == archive.Unread || (omits && g.Origin().NoTime(seqAt(g, int(i)))) {
 				c.byCode[codes[i]]--
 				unread = append(unread, i)
 			}

@@ -611,6 +611,30 @@ const acting = [
     holds: (before) => $("form#copy") && location.pathname.endsWith(`/m/${seqOf(before.message)}/send`),
   },
   {
+    name: "back to the original", label: /^‹ Back to .*, message /, selector: "form#copy *", changes: ["queue", "filter"], times: 1,
+    does: "that message",
+    holds: (before, now) => before.url.includes(`/m/${seqOf(now.message)}/send`),
+  },
+  {
+    name: "send the copy", selector: "#send", times: 1,
+    does: "the broker's answer, and the form",
+    holds: () => $("#result") && textOf($("#send")).startsWith("Send again"),
+  },
+  {
+    name: "edit the copy", selector: "form#copy :is(input, select, textarea)", times: 1,
+    context: (field) => [field.name, field.type === "checkbox" ? field.checked : field.value, $("#result")?.textContent],
+    does: "another value in the field, and no further send",
+    holds: (_, __, { context: [name, was, result] }) => {
+      const isChanged = (field) => (field.type === "checkbox" ? field.checked : field.value) !== was;
+      return $$(`form#copy [name="${name}"]:not([type=hidden])`).some(isChanged) && [undefined, result].includes($("#result")?.textContent);
+    },
+  },
+  {
+    name: "add or remove a header", selector: "#add-header, .added button", times: 1, context: () => $$(".added").length,
+    does: "a row more or less",
+    holds: (_, __, { context }) => Math.abs($$(".added").length - context) === 1,
+  },
+  {
     name: "close a queue", label: /^Close ./, selector: "#opened *", turn: 2,
     does: "one open queue less",
     holds: (_, now, { label }) => !$$("#opened button").some((button) => button.ariaLabel === label),

@@ -155,7 +155,7 @@ function operate(control) {
   const field = role === "field" ? element : fieldOf(element);
   const filling = field && fill(field, expectation);
   if (filling) return filling;
-  if (element.matches("textarea")) submitterOf(element).focus();
+  if (element.matches("textarea")) submitterOf(element)?.focus();
   return role === "field" ? finishWith("Enter") : click(clickedPart(control));
 }
 
