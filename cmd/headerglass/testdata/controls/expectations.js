@@ -624,8 +624,11 @@ const acting = [
     name: "edit the copy", selector: "form#copy :is(input, select, textarea)", times: 1,
     context: (field) => [field.name, field.type === "checkbox" ? field.checked : field.value, $("#result")?.textContent],
     does: "another value in the field, and no further send",
-    holds: (_, __, { context: [name, was, result] }) => {
-      const isChanged = (field) => (field.type === "checkbox" ? field.checked : field.value) !== was;
+    holds: (_, __, { typed, context: [name, was, result] }) => {
+      const isChanged = (field) => {
+        if (field.matches("textarea, [type=text]")) return field.value.trim() === typed;
+        return (field.type === "checkbox" ? field.checked : field.value) !== was;
+      };
       return $$(`form#copy [name="${name}"]:not([type=hidden])`).some(isChanged) && [undefined, result].includes($("#result")?.textContent);
     },
   },
