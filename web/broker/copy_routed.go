@@ -117,7 +117,7 @@ func skippedSentence(plan copyplan.Plan) string {
 	return "Some bindings are not copied: " + plan.BlindSpots() + "."
 }
 
-// consentToCopy takes the answer to what source.LeftOut offers. A second click finds the offer gone, and is no error.
+// consentToCopy takes the answer to what source.LeftOut offers. A second click finds the offer gone, and succeeds.
 func (c *Consumer) consentToCopy(action source.PeekAction) error {
 	if c.initial.AllTraffic { // it asks nothing else
 		if c.status.awaitsRestart() {

@@ -91,7 +91,7 @@ func TestNodeCompatAllTrafficCopiesForAUserWhoMayNotReadTheFirehose(t *testing.T
 
 	r := run(t, cfg)
 	if left := r.untilLeftOut(t, "default exchange"); !strings.Contains(left.Tracing.NoTrace, "may not read") {
-		t.Errorf("got %+v, want the reason that tracing is no help", left.Tracing)
+		t.Errorf("got %+v, want the reason why tracing would not help", left.Tracing)
 	}
 	c.sendMandatory(t, "events", "order.new", nil)
 	r.untilBodies(t, "events order.new")
