@@ -33,6 +33,9 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	if err == nil {
 		err = countAsListed(&req, &of, against)
 	}
+	if err == nil && against == nil {
+		err = req.View.PrepareDeaths(r.Context(), of, limit)
+	}
 	if err != nil {
 		return err
 	}

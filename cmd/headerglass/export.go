@@ -200,7 +200,7 @@ func tooManyFor(f export.Format) error {
 }
 
 // exportRange returns the newest most matches, or all for 0. Those are only counted, which an index does
-// without reading them. limited is that of [sources.View.CountLimited].
+// without reading them. limited is that of [query.Explain].
 func exportRange(ctx context.Context, view sources.View, q sources.Query, most int) (over sources.Range, limited uint64, err error) {
 	if most > 0 {
 		if over, err = view.LastMatches(ctx, q, most); err != nil {
@@ -210,13 +210,10 @@ func exportRange(ctx context.Context, view sources.View, q sources.Query, most i
 		return over, undecided.Limited, err
 	}
 
-	n, _, err := view.Count(ctx, q, math.MaxInt64)
-	if err == nil && n.Damaged > 0 {
-		limited, err = view.CountLimited(ctx, q)
-	}
+	n, _, err := view.Count(ctx, q.CountingLimited(), math.MaxInt64)
 	end := view.End()
 	over = sources.Range{From: make(sources.Position, len(end)), To: end, Count: int(n.Matched & math.MaxInt)}
-	return over, limited, cmp.Or(err, ctx.Err())
+	return over, n.Limited, cmp.Or(err, ctx.Err())
 }
 
 func (c *exportCmd) wrote(std stdio, what string) {

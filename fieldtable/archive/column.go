@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 )
 
-// A Column is what the messages of one sealed segment have under one name: a code for each message
+// A Column is what the messages of one segment have under one name: a code for each message
 // and, apart from the segment, the values that the codes stand for. It is made by reading the
 // messages once and never changes. What a value is, whoever builds the column says; to the column
 // it is octets.

@@ -25,13 +25,10 @@ type Columns struct {
 func (s Snapshot) Columns() Columns { return Columns{s.columns, s.columns.ask()} }
 
 // Of returns the column of a segment, which read builds where it is not kept and the shelf of the
-// segment does not have it. It is nil where the segment is the newest, which still grows, and where
-// there is no room for the column: then the messages have to be read. read is called at most once
-// and must add every message of the segment.
+// segment does not have it. It is nil where there is no room for the column: then the messages
+// have to be read. The column of the newest segment serves only until that grows. read is called at
+// most once and must add every message of the segment.
 func (c Columns) Of(g Segment, name ColumnName, b *ColumnBuilder, read func(*ColumnBuilder)) *Column {
-	if !g.sealed {
-		return nil
-	}
 	if kept := c.cache.get(g, name, c.question); kept != nil {
 		return kept
 	}
@@ -44,6 +41,34 @@ func (c Columns) Of(g Segment, name ColumnName, b *ColumnBuilder, read func(*Col
 	}
 	c.cache.add(g, name, column, c.question)
 	return column
+}
+
+// WantedColumn is a column for [Columns.BuildTogether].
+type WantedColumn struct {
+	Name    ColumnName
+	Builder *ColumnBuilder
+}
+
+// BuildTogether builds and keeps several columns of a segment if it lacks two or more that there is room for. read must
+// add every message of the segment to each builder.
+func (c Columns) BuildTogether(g Segment, wanted []WantedColumn, read func()) {
+	lacking := 0
+	for _, w := range wanted {
+		if !c.Cached(g, w.Name) && c.cache.hasRoom(g, w.Name, c.question) {
+			lacking++
+		}
+	}
+	if lacking < 2 {
+		return
+	}
+
+	for _, w := range wanted {
+		w.Builder.Begin(g.Len())
+	}
+	read()
+	for _, w := range wanted {
+		c.cache.add(g, w.Name, w.Builder.column(), c.question)
+	}
 }
 
 // columnPool is the memory that the columns of several archives share.
@@ -122,7 +147,10 @@ func (c *columnCache) get(g Segment, name ColumnName, question uint64) *Column {
 		return nil
 	}
 	n.used = max(n.used, question)
-	return n.segments[g.First()]
+	if kept := n.segments[g.First()]; kept != nil && (kept.messages == 0 || kept.messages == g.Len()) { // 0: see FromIndex
+		return kept
+	}
+	return nil
 }
 
 // hasRoom reports whether a column could be kept that is not.
@@ -144,8 +172,11 @@ func (c *columnCache) add(g Segment, name ColumnName, built *Column, question ui
 	size := built.bytes()
 	if n == nil {
 		size += nameBytes + int64(len(name.Name))
-	} else if n.segments[g.First()] != nil {
-		return // another question was faster
+	} else if kept := n.segments[g.First()]; kept != nil {
+		if kept.messages >= built.messages {
+			return // another question was faster
+		}
+		c.forget(n, g.First()) // the segment has grown
 	}
 	if g.First() < c.first || !c.makeRoom(name, size, question) {
 		return
@@ -195,11 +226,16 @@ func (c *columnCache) drop(s *segment, n uint32) {
 	defer c.mu.Unlock()
 	c.first = s.base + uint64(n)
 	for _, named := range c.names {
-		if gone := named.segments[s.base]; gone != nil {
-			delete(named.segments, s.base)
-			named.bytes -= gone.bytes()
-			c.bytes -= gone.bytes()
-		}
+		c.forget(named, s.base)
+	}
+}
+
+// forget is called with mu held.
+func (c *columnCache) forget(named *namedColumns, first uint64) {
+	if gone := named.segments[first]; gone != nil {
+		delete(named.segments, first)
+		named.bytes -= gone.bytes()
+		c.bytes -= gone.bytes()
 	}
 }
 

@@ -128,11 +128,20 @@ func ask(s Snapshot, name string) (builds, none int) {
 func TestColumnsAreKept(t *testing.T) {
 	a := columned(t, 1<<20)
 	s := a.Snapshot()
-	for i, want := range []string{"4 1", "0 1"} { // the newest segment has none
+	for i, want := range []string{"5 0", "0 0"} {
 		builds, none := ask(s, "a")
 		if got := fmt.Sprint(builds, none); got != want {
 			t.Errorf("question %d: %s, want %s", i, got, want)
 		}
+	}
+	put(a, keys("a"), nil)
+	for i, want := range []int{1, 0} {
+		if builds, _ := ask(a.Snapshot(), "a"); builds != want {
+			t.Errorf("question %d after an arrival builds %d columns, want %d", i, builds, want)
+		}
+	}
+	if builds, _ := ask(s, "a"); builds != 1 {
+		t.Errorf("the older snapshot builds %d columns: the longer one is not its own", builds)
 	}
 	// Names under another dialect are others.
 	g := s.Segment(0)

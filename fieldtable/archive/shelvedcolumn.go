@@ -47,12 +47,18 @@ type shelvedColumn struct {
 	name  ColumnName
 }
 
-// onShelf returns the column of a segment that left memory; nil: the shelf does not have it.
+// onShelf returns the column of a segment; nil: the shelf does not have it. A shelf with an index is also asked for the
+// segments that are still in memory.
 func (c *columnCache) onShelf(g Segment, name ColumnName) *Column {
-	if g.seg.away == nil {
+	at := &shelvedColumn{cache: c, first: g.First(), name: name}
+	switch {
+	case g.seg.away != nil:
+		at.shelf = g.seg.away.shelf
+	case g.sealed && c.indexes != nil && name.Dialect != nil: // other columns need no header table
+		at.shelf = c.indexes
+	default:
 		return nil
 	}
-	at := &shelvedColumn{cache: c, shelf: g.seg.away.shelf, first: g.First(), name: name}
 	outline := at.shelf.FetchColumn(at.first, name.shelved(), false)
 	if outline == nil {
 		return nil

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -15,6 +16,7 @@ type answers struct {
 	// Memory of all, candidates and every.
 	truths        []truths
 	some, indexes []int32
+	dictionaries  []*planColumn
 	// answered counts the messages that were not looked at because of a column.
 	answered uint64
 
@@ -88,14 +90,50 @@ func (a *answers) candidates(t *stretch, all []truths) []int32 {
 	return some[:n]
 }
 
-// sift is all and candidates for who needs the truths of the candidates only. For a filter of one
-// condition on a dictionary, the most usual, that is one pass instead of two.
+// sift is all and candidates for who needs the truths of the candidates only. The most usual filters are conditions on
+// dictionaries, joined by AND. For them it takes one pass over the segment, and reads no codes once no candidate is left.
 func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
-	p, ok := beneathIndex(a.plan).(*planColumn)
-	if !ok || a.cached != nil || p.column == nil || p.column.Keyed() {
+	if a.cached != nil {
+		return a.siftCached(t)
+	}
+	var ok bool
+	if a.dictionaries, ok = appendDictionaries(a.dictionaries[:0], a.plan); !ok || len(a.dictionaries) == 0 {
 		all = a.all(t)
 		return all, a.candidates(t, all)
 	}
+
+	slices.SortStableFunc(a.dictionaries, func(x, y *planColumn) int { return cmp.Compare(x.mayMatch(), y.mayMatch()) })
+	all, candidates = a.siftFirst(t, a.dictionaries[0])
+	for _, p := range a.dictionaries[1:] {
+		if len(candidates) == 0 {
+			break
+		}
+		codes := p.column.Codes()
+		candidates = slices.DeleteFunc(candidates, func(i int32) bool {
+			all[i] = andOpen(all[i], p.byCode[codes[i]])
+			return all[i]&isYes == 0
+		})
+	}
+	return all, candidates
+}
+
+// appendDictionaries appends the conditions that p joins by AND. ok is false unless each has a dictionary.
+func appendDictionaries(dst []*planColumn, p plan) (_ []*planColumn, ok bool) {
+	switch p := beneathIndex(p).(type) {
+	case *planColumn:
+		return append(dst, p), p.column != nil && !p.column.Keyed()
+	case *planJunction:
+		ok = !p.or
+		for i := 0; i < p.looked && ok; i++ {
+			if p.truths[i] != isYes {
+				dst, ok = appendDictionaries(dst, p.of[i])
+			}
+		}
+	}
+	return dst, ok
+}
+
+func (a *answers) siftFirst(t *stretch, p *planColumn) (all []truths, candidates []int32) {
 	codes, byCode := p.column.Codes(), p.byCode
 	a.truths, a.some = slices.Grow(a.truths[:0], len(codes)), slices.Grow(a.some[:0], len(codes))
 	all, candidates = a.truths[:len(codes)], a.some[:len(codes)]
@@ -108,6 +146,19 @@ func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
 		all[i] = byCode[codes[i]]
 	}
 	return all, candidates[:n]
+}
+
+func (a *answers) siftCached(t *stretch) (all []truths, candidates []int32) {
+	a.truths = slices.Grow(a.truths[:0], t.segment.Len())
+	all = a.truths[:t.segment.Len()]
+	a.some = a.some[:0]
+	for i, truth := range a.cached.each {
+		if i >= t.lo && i < t.hi {
+			all[i] = truth
+			a.some = append(a.some, int32(i)) // #nosec G115 -- an index
+		}
+	}
+	return all, a.some
 }
 
 // readsMany reports whether a good part of the messages of t, which look was called with last, has to be read, and

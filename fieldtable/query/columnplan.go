@@ -271,6 +271,14 @@ func (p *planColumn) fill(out []truths) {
 	}
 }
 
+// mayMatch counts the messages that a dictionary does not rule out.
+func (p *planColumn) mayMatch() (n uint64) {
+	for code, of := range p.column.Counts() {
+		n += uint64(of) * p.byCode[code].yes()
+	}
+	return n
+}
+
 // count adds up the messages for which the condition is yes, and those for which damage leaves
 // that open. ok is false where some have to be looked at.
 func (p *planColumn) count(not bool) (n, damaged uint64, ok bool) {

@@ -2,6 +2,7 @@ package query
 
 import (
 	"encoding/binary"
+	"math"
 	"runtime"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -69,7 +70,14 @@ func (r *PageRequest) columnReader(s archive.Snapshot, of archive.Columns, c *co
 	cr := &columnReader{Matcher: r.matcher(q), snapshot: s, columns: of, condition: alone}
 	cr.name = archive.ColumnName{Name: c.operand(), Dialect: cr.dialect}
 	cr.builder.Key = func(dst, value []byte) ([]byte, bool) { return cr.load(value).appendKey(dst) }
+	if cr.readsFailures() {
+		cr.builder.Entries = math.MaxInt // a text with an id in it is still worth a dictionary
+	}
 	return cr
+}
+
+func (r *columnReader) readsFailures() bool {
+	return r.condition.prop != nil && r.condition.prop.derived()
 }
 
 // alone is the condition that the operand has a value, with keys of its own.
@@ -172,6 +180,11 @@ func (r *columnReader) add(d *decision, b *archive.ColumnBuilder) {
 	s.start(r.dialect, nil, r.filter.keys)
 	s.shape, s.places = d.shape, d.places
 	r.addValue(r.condition.lookup(s, &s.datum), &s.datum, b)
+}
+
+// addProperty adds the message that s has begun to the column of a property.
+func (r *columnReader) addProperty(s *Scratch) {
+	r.addValue(r.condition.prop.load(s, &s.datum), &s.datum, &r.builder)
 }
 
 func (r *columnReader) addValue(there presence, d *datum, b *archive.ColumnBuilder) {

@@ -1,66 +1,122 @@
 package query
 
 import (
-	"context"
 	"slices"
-	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
-// CountLimited counts the messages at which the filter stops at a limit on bodies, or which match and have one of the
-// values stop there. See [Filter.StopsAtLimit]. Where ctx ends first, its error comes with the count so far.
-func (p Parts) CountLimited(ctx context.Context, values ...*Operand) (uint64, error) {
-	var limited atomic.Uint64
-	for _, part := range p {
-		if !part.Filter.MayReadBody() && !slices.ContainsFunc(values, (*Operand).MayReadBody) {
-			continue
-		}
-
-		namesBody := mayReadBody(part.Filter.root, (*condition).namesBody) ||
-			slices.ContainsFunc(values, func(o *Operand) bool { return o.condition.namesBody() })
-		r := part.Request
-		r.IncludeDamaged = true
-		_, err := part.Filter.scan(ctx, part.Snapshot, r, func(columns archive.Columns) collector {
-			c := &limitCounter{filter: part.Filter, values: values, request: &r, limited: &limited}
-			if !namesBody {
-				c.index = r.index(columns)
-			}
-			return c
-		})
-		if err != nil {
-			return limited.Load(), err
-		}
-	}
-	return limited.Load(), nil
+// Limits asks a scan for [Explain.Limited].
+type Limits struct {
+	// Values are those that decide the answer beside the filter.
+	Values []*Operand
 }
 
+// limitCounter is one worker's share of [Explain.Limited]. The zero value counts nothing.
 type limitCounter struct {
-	filter  *Filter
-	values  []*Operand
+	filter  *Filter    // nil unless it may read a body
+	asText  bool       // see Filter.readsBodyAsText
+	values  []*Operand // those that may read a body
 	request *PageRequest
 	// index is the zero value unless only a failure that a body records can meet a limit.
 	index   indexReader
-	limited *atomic.Uint64
 	scratch Scratch
+	n       uint64
 }
 
-func (c *limitCounter) shape(uint16, uint64) bool { return false }
+func (r *PageRequest) limitCounter(q *Filter, columns archive.Columns) (c limitCounter) {
+	if r.Limits == nil {
+		return c
+	}
 
-func (c *limitCounter) segment(g archive.Segment, matches []int32) {
-	if c.index.section(g, sectionCauses) == nil { // a segment with a truncated failure has no summary of causes
-		showEach(c, g, matches)
+	c.request = r
+	if q.MayReadBody() {
+		c.filter = q
+		c.asText = q.readsBodyAsText()
+	}
+	c.values = slices.DeleteFunc(slices.Clone(r.Limits.Values), func(o *Operand) bool { return o == nil || !o.MayReadBody() })
+
+	namesBody := func(o *Operand) bool { return o.condition.namesBody() }
+	if !mayReadBody(q.root, (*condition).namesBody) && !slices.ContainsFunc(c.values, namesBody) {
+		c.index = r.index(columns)
+	}
+	return c
+}
+
+// mayMeet is false for a segment that has a summary of causes, since one with a truncated failure has none.
+func (c *limitCounter) mayMeet(g archive.Segment) bool {
+	return c.index.section(g, sectionCauses) == nil
+}
+
+// readsUndecided reports whether the messages of g that columns leave undecided have to be read, to tell why.
+func (c *limitCounter) readsUndecided(g archive.Segment) bool { return c.filter != nil && c.mayMeet(g) }
+
+// addUndecided takes the message that the filter has just read into s.
+func (c *limitCounter) addUndecided(s *Scratch) {
+	if c.filter != nil && s.metBodyLimit(func() bool { return c.asText }) {
+		c.n++
 	}
 }
 
-func (c *limitCounter) message(m archive.Message) {
+// addMatch looks at the values of m.
+func (c *limitCounter) addMatch(m archive.Message) {
 	d := c.request.Dialect
 	if d == nil {
 		d = c.request.ArchiveDialect
 	}
+	if slices.ContainsFunc(c.values, func(o *Operand) bool { return o.StopsAtLimit(m, d, &c.scratch) }) {
+		c.n++
+	}
+}
 
-	stops := func(o *Operand) bool { return o.StopsAtLimit(m, d, &c.scratch) }
-	if c.filter.StopsAtLimit(m, d, &c.scratch) || slices.ContainsFunc(c.values, stops) {
-		c.limited.Add(1)
+// valueReader is a collector that reads the values of [Limits] itself.
+type valueReader interface{ unreadableValues() uint64 }
+
+// watch calls collect, which shows messages to a collector. It reports whether a value of these may have met a limit.
+func (c *limitCounter) watch(of collector, collect func()) bool {
+	reader, reads := of.(valueReader)
+	if len(c.values) == 0 || !reads {
+		collect()
+		return len(c.values) > 0
+	}
+
+	before := reader.unreadableValues()
+	collect()
+	return reader.unreadableValues() > before
+}
+
+// showMessage hands a match to the collector.
+func (w *scanWorker) showMessage(m archive.Message) {
+	if w.limits.watch(w.collector, func() { w.collector.message(m) }) {
+		w.limits.addMatch(m)
+	}
+}
+
+// showSegment hands the matches of a segment to the collector.
+func (w *scanWorker) showSegment(g archive.Segment, matches []int32) {
+	if w.limits.watch(w.collector, func() { w.collector.segment(g, matches) }) && w.limits.mayMeet(g) {
+		for m := range messagesAt(g, matches) {
+			w.limits.addMatch(m)
+		}
+	}
+}
+
+// decide is [Matcher.at], and notes whether a limit has left the message undecided.
+func (w *scanWorker) decide(t *stretch, i int) (_ truths, read bool) {
+	before := w.scanned
+	truth, read := w.at(w.snapshot, t, i, w.request)
+	if w.scanned > before && truth.verdict() == Damaged {
+		w.limits.addUndecided(&w.scratch)
+	}
+	return truth, read
+}
+
+// reopenUndecided has the candidates read that columns leave undecided.
+func (w *scanWorker) reopenUndecided(all []truths, candidates []int32) {
+	for _, i := range candidates {
+		if all[i] != isYes {
+			all[i] |= isOpen
+			w.answers.union |= isOpen
+		}
 	}
 }

@@ -3,6 +3,7 @@ package query
 import (
 	"cmp"
 	"context"
+	"math"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -65,17 +66,39 @@ func (t *Timeline) Add(other Timeline) {
 // Timeline counts the messages that match by $time. If ctx ends first, its error comes with what was
 // counted so far.
 func (q *Filter) Timeline(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Timeline, Explain, error) {
-	var parts []*Timeline
-	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
-		part := new(Timeline)
-		parts = append(parts, part)
+	return q.timeline(ctx, s, &r, func(part *Timeline, columns archive.Columns) collector {
 		index := r.index(columns)
 		each := r.visitEach(func(s *Scratch) { part.note(&s.message, r.timeOf(s), axis) },
 			func(g archive.Segment) bool { return part.addSummary(index.section(g, sectionTime), axis) })
-		if !r.WholeSeconds || !axis.inSeconds() || r.plain {
+		if !r.countsSeconds(axis) {
 			return each
 		}
 		return &secondsCounter{eachMessage: each, seconds: r.eventSecondsReader(columns), line: part, axis: axis}
+	})
+}
+
+// receivedTimeline is Timeline by the time of receipt, which every message has, if r counts seconds.
+func (q *Filter) receivedTimeline(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Timeline, Explain, error) {
+	r.OmitNoTime = false
+	return q.timeline(ctx, s, &r, func(part *Timeline, columns archive.Columns) collector {
+		each := r.visitEach(func(s *Scratch) { part.note(&s.message, s.message.Received(), axis) }, nil)
+		return &secondsCounter{eachMessage: each, seconds: newSecondsReader(columns), line: part, axis: axis}
+	})
+}
+
+func (r *PageRequest) countsSeconds(axis Axis) bool {
+	return r.WholeSeconds && axis.inSeconds() && !r.plain
+}
+
+// timeline adds up the shares of all workers.
+func (q *Filter) timeline(
+	ctx context.Context, s archive.Snapshot, r *PageRequest, newCollector func(*Timeline, archive.Columns) collector,
+) (Timeline, Explain, error) {
+	var parts []*Timeline
+	explain, err := q.scan(ctx, s, *r, func(columns archive.Columns) collector {
+		part := new(Timeline)
+		parts = append(parts, part)
+		return newCollector(part, columns)
 	})
 	var all Timeline
 	for _, part := range parts {
@@ -88,19 +111,29 @@ func (q *Filter) Timeline(ctx context.Context, s archive.Snapshot, r PageRequest
 	return all, explain, err
 }
 
-// secondsCounter adds to a timeline from the column of $time. It reads the messages of which that knows no second.
+// secondsCounter adds to a timeline from a column of seconds. It reads the messages of which that knows no second.
 type secondsCounter struct {
 	*eachMessage
 	seconds *secondsReader
 	line    *Timeline
 	axis    Axis
 	byCode  []uint32 // scratch
+	timed   []int32  // scratch
 }
+
+func (c *secondsCounter) readsFailures() bool { return c.seconds.dialect != nil }
 
 func (c *secondsCounter) segment(g archive.Segment, matches []int32) {
 	if c.addWhole(g, matches) {
 		return
 	}
+	if c.request.omitsSome(g) {
+		var omitted NoTime
+		c.timed, omitted = partByTime(g, matches, c.timed[:0])
+		c.line.Add(Timeline{Count: omitted.Count, NoTime: omitted})
+		matches = c.timed
+	}
+
 	column := c.seconds.ofSome(g, len(matches))
 	if column == nil || column.Keyed() {
 		showEach(c, g, matches)
@@ -108,24 +141,42 @@ func (c *secondsCounter) segment(g archive.Segment, matches []int32) {
 	}
 
 	c.byCode = countCodes(c.byCode, column, matches)
-	if omits := c.request.omitsSome(g); omits || c.byCode[archive.Unread] > 0 {
+	if c.byCode[archive.Unread] > 0 {
 		codes := column.Codes()
 		var unread []int32
 		for _, i := range matches {
-			if codes[i] == archive.Unread || (omits && g.Origin().NoTime(seqAt(g, int(i)))) {
-				c.byCode[codes[i]]--
+			if codes[i] == archive.Unread {
 				unread = append(unread, i)
 			}
 		}
 		showEach(c, g, unread)
 	}
 
+	c.addCodes(column)
+}
+
+// addCodes adds the seconds that byCode has counted. It works on integers, since nearly every match may have its own.
+func (c *secondsCounter) addCodes(column *archive.Column) {
+	if len(c.line.Bars) == 0 {
+		c.line.Bars = make([]uint64, c.axis.Bars)
+	}
+	start, width := c.axis.Start.Unix(), int64(c.axis.Width/time.Second)
+
+	var count uint64
+	first, last := int64(math.MaxInt64), int64(math.MinInt64)
 	for code := archive.FirstValue; int(code) < len(c.byCode); code++ {
-		if n := c.byCode[code]; n > 0 {
-			at := secondOf(column.Value(code))
-			c.line.addInstants(&storedInstants{count: uint64(n), first: at, last: at}, c.axis)
+		n := uint64(c.byCode[code])
+		if n == 0 {
+			continue
+		}
+		second := secondOf(column.Value(code)).Unix()
+		count += n
+		first, last = min(first, second), max(last, second)
+		if since := second - start; width > 0 && since >= 0 && since/width < int64(c.axis.Bars) {
+			c.line.Bars[since/width] += n
 		}
 	}
+	c.line.Add(Timeline{Count: count, First: time.Unix(first, 0), Last: time.Unix(last, 0)})
 }
 
 // Timeline counts the matches by the time in an operand, which is a timestamp or an integer in the dialect's
@@ -137,10 +188,14 @@ func (p Parts) Timeline(
 		var one Timeline
 		var n uint64
 		var scan Explain
-		if clock == nil || clock.text == "$time" {
+		switch {
+		case clock == nil || clock.text == "$time":
 			one, scan, err = p[i].Filter.Timeline(ctx, p[i].Snapshot, p[i].Request, axis)
 			n = one.Count
-		} else {
+		case clock.text == "$received" && p[i].Request.countsSeconds(axis):
+			one, scan, err = p[i].Filter.receivedTimeline(ctx, p[i].Snapshot, p[i].Request, axis)
+			n = one.Count
+		default:
 			one, n, scan, err = p[i].timeline(ctx, clock, axis)
 		}
 		all.Add(one)

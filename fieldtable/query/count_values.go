@@ -36,6 +36,10 @@ func newValueCollector(
 
 func (c *valueCollector) shape(uint16, uint64) bool { return false }
 
+func (c *valueCollector) unreadableValues() uint64 { return c.unreadable }
+
+func (c *valueCollector) readsFailures() bool { return c.column != nil && c.column.readsFailures() }
+
 func (c *valueCollector) message(m archive.Message) {
 	c.matched++
 	values, unreadable := c.read(m)

@@ -29,6 +29,9 @@ type Explain struct {
 	// Unreadable counts the matches whose value cannot be read, when values are counted or sorted by: the
 	// table is damaged before it, or the body is truncated, too large to decompress or in an unknown encoding.
 	Unreadable uint64
+	// Limited counts the messages at which the filter stops at a limit on bodies, or which match and have a value stop
+	// there. See [Filter.StopsAtLimit]. It is only counted for [PageRequest.Limits].
+	Limited uint64
 	// BytesRead counts the bytes of header tables that were looked at.
 	BytesRead int64
 	// Decoded counts header tables decoded, which never happens for a filter.
@@ -53,6 +56,7 @@ func (e *Explain) Add(other Explain) {
 	}
 	e.Damaged += other.Damaged
 	e.Unreadable += other.Unreadable
+	e.Limited += other.Limited
 	e.BytesRead += other.BytesRead
 	e.Decoded += other.Decoded
 	e.Elapsed += other.Elapsed

@@ -14,7 +14,7 @@ import (
 
 // IndexVersion changes when stored indexes would give other answers than the messages do: with the sections'
 // layout, but also with the failure conventions. Indexes of another version must be built again.
-const IndexVersion = 14
+const IndexVersion = 15
 
 // The sections of a segment's index. They share their names with columns, so each is written like no operand.
 const (
@@ -90,7 +90,7 @@ func BuildIndex(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect, bo
 // addIndexed adds m to the column. shared has begun m, so its failure is read once for all columns.
 func (r *columnReader) addIndexed(shared *Scratch, m archive.Message, shape uint16) {
 	if r.condition.prop != nil {
-		r.addValue(r.condition.prop.load(shared, &shared.datum), &shared.datum, &r.builder)
+		r.addProperty(shared)
 	} else if d := r.shape(r.snapshot, shape); d.decided {
 		r.builder.None()
 	} else {

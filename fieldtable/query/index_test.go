@@ -147,9 +147,11 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 		rounded, _, errRounded := q.Timeline(t.Context(), s, inSeconds, axis)
 		got["in seconds"] = fmt.Sprint(describe(rounded), rounded.NoTime, errRounded)
 
-		limited, errLimited := Parts{{q, s, r}}.CountLimited(t.Context(), operand(t, "$failure.type"))
+		limiting := r
+		limiting.Limits = &Limits{[]*Operand{operand(t, "$failure.type")}}
+		limited, errLimited := q.Count(t.Context(), s, limiting)
 		kinds, errKinds := Parts{{q, s, r}}.Kinds(t.Context(), nil, operand(t, "$time"), Axis{testTime, time.Minute, 10})
-		got["counts"] = fmt.Sprint(limited, errLimited, kinds.Matched, errKinds)
+		got["counts"] = fmt.Sprint(limited.Limited, limited.Matched, limited.Damaged, errLimited, kinds.Matched, errKinds)
 		for _, k := range kinds.Kinds {
 			got[fmt.Sprint(k.Values, k.Layout(), k.Shape == nil)] = fmt.Sprint(k.Count, k.Damaged, k.First.Unix(), k.Last.Unix(), k.Newest, k.Bars)
 		}
@@ -203,13 +205,17 @@ func TestEverydayQuestionsFetchNoSegment(t *testing.T) {
 		d.fill(a)
 	}
 	of := func(filter string) Parts { return Parts{{compile(t, filter), a.Snapshot(), PageRequest{}}} }
+	limited := func(filter string, values ...*Operand) (uint64, error) {
+		n, err := compile(t, filter).Count(t.Context(), a.Snapshot(), PageRequest{Limits: &Limits{values}})
+		return n.Limited, err
+	}
 
 	for name, c := range map[string]struct {
 		ask  func() (uint64, error)
 		want uint64
 	}{
-		"limits of a header":  {func() (uint64, error) { return of("tenant = acme").CountLimited(t.Context(), operand(t, "tenant")) }, 0},
-		"limits of a failure": {func() (uint64, error) { return of("$failure.reason = rejected").CountLimited(t.Context()) }, 0},
+		"limits of a header":  {func() (uint64, error) { return limited("tenant = acme", operand(t, "tenant")) }, 0},
+		"limits of a failure": {func() (uint64, error) { return limited("$failure.reason = rejected") }, 0},
 		"messages without a time": {func() (uint64, error) {
 			n, err := compile(t, WithoutTime).Count(t.Context(), a.Snapshot(), PageRequest{})
 			return n.Matched, err
@@ -227,7 +233,7 @@ func TestEverydayQuestionsFetchNoSegment(t *testing.T) {
 	}
 
 	before := d.fetched.Load() + d.parts.Load()
-	if _, err := of("$body.a = 1").CountLimited(t.Context()); err != nil || d.fetched.Load()+d.parts.Load() == before {
+	if _, err := limited("$body.a = 1"); err != nil || d.fetched.Load()+d.parts.Load() == before {
 		t.Errorf("a question about bodies fetches nothing (%v), so the counts above prove nothing", err)
 	}
 }

@@ -226,6 +226,8 @@ func appendKindValue(dst []byte, s *Scratch, d *datum) []byte {
 
 func (c *kindCounter) shape(uint16, uint64) bool { return false }
 
+func (c *kindCounter) readsFailures() bool { return c.summary == sectionTimedKinds }
+
 func (c *kindCounter) message(m archive.Message) {
 	c.matched++
 	shape, ok := m.ShapeID()
@@ -307,7 +309,7 @@ func (c *kindCounter) segment(g archive.Segment, matches []int32) {
 	if !omits && len(matches) == g.Len() && c.addSummary(g) {
 		return
 	}
-	if c.summary == "" || omits { // there are columns of the clocks that have a summary
+	if c.summary == "" { // there are columns of the clocks that have a summary
 		showEach(c, g, matches)
 		return
 	}
@@ -364,7 +366,11 @@ func (c *kindCounter) segment(g archive.Segment, matches []int32) {
 			}
 			c.coded[coded] = e
 		}
-		c.add(&e.Payload, g.First()+uint64(i), secondOf(seconds.Value(received[i])), layout.Damaged)
+		seq, at := seqAt(g, int(i)), secondOf(seconds.Value(received[i]))
+		if omits && g.Origin().NoTime(seq) {
+			at = time.Time{}
+		}
+		c.add(&e.Payload, seq, at, layout.Damaged)
 	}
 	showEach(c, g, unread)
 }

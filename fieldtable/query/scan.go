@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"iter"
 	"runtime"
 	"slices"
 	"sync"
@@ -28,11 +29,21 @@ const fewMessages = 16
 
 // showEach shows a collector some messages of a segment, one by one.
 func showEach(c collector, g archive.Segment, indexes []int32) {
-	if len(indexes) > fewMessages {
-		g = g.Here()
+	for m := range messagesAt(g, indexes) {
+		c.message(m)
 	}
-	for _, i := range indexes {
-		c.message(g.At(int(i)))
+}
+
+func messagesAt(g archive.Segment, indexes []int32) iter.Seq[archive.Message] {
+	return func(yield func(archive.Message) bool) {
+		if len(indexes) > fewMessages {
+			g = g.Here()
+		}
+		for _, i := range indexes {
+			if !yield(g.At(int(i))) {
+				return
+			}
+		}
 	}
 }
 
@@ -67,7 +78,7 @@ func (q *Filter) scan(
 	columns := s.Columns()
 	run := 1
 	if columns.Indexed() { // neighbours share an index file, which one worker reads at a time
-		run = min(max(len(work)/(8*workers), 1), 32)
+		run = min(max(len(work)/(4*workers), 1), 32)
 	}
 	var next atomic.Int64
 	var mu sync.Mutex
@@ -77,6 +88,7 @@ func (q *Filter) scan(
 		wg.Go(func() {
 			w := scanWorker{Matcher: r.matcher(q), collector: c, ctx: ctx, snapshot: s, request: &r}
 			w.answers = r.answers(w.Matcher, s, columns)
+			w.limits = r.limitCounter(q, columns)
 			for end := run; end-run < len(work) && ctx.Err() == nil; {
 				end = int(next.Add(int64(run)))
 				for i := end - run; i < min(end, len(work)) && ctx.Err() == nil; i++ {
@@ -88,6 +100,7 @@ func (q *Filter) scan(
 			explain.Scanned += w.scanned
 			explain.Skipped += w.skipped
 			explain.Damaged += w.damaged
+			explain.Limited += w.limits.n
 			explain.BytesRead += w.scratch.bytesRead
 			w.answers.explain(&explain)
 		})
@@ -107,29 +120,42 @@ type scanWorker struct {
 	damaged   uint64
 	unchecked int
 	blocks    blockScan
+	limits    limitCounter
 }
+
+// failureCollector is a collector that may ask for columns of failures. They are so costly to read that it wants them of
+// the growing segment too.
+type failureCollector interface{ readsFailures() bool }
 
 func (w *scanWorker) run(t *stretch) {
 	if w.misses(w.snapshot, t) || w.wholeShapes(t) || w.byColumns(t) {
 		return
 	}
 	t = t.here()
+	c, ok := w.collector.(failureCollector)
+	if !ok || !c.readsFailures() || t.segment.Sealed() || w.request.plain {
+		w.eachMatch(t, func(i int) { w.showMessage(t.segment.At(i)) })
+		return
+	}
+
+	var matches []int32
+	w.eachMatch(t, func(i int) { matches = append(matches, int32(i)) }) // #nosec G115 -- an index
+	if len(matches) > 0 {
+		w.showSegment(t.segment, matches)
+	}
+}
+
+// eachMatch decides the messages of t one by one.
+func (w *scanWorker) eachMatch(t *stretch, show func(i int)) {
 	warms := w.warms(w.snapshot, t)
 	for i := t.lo; i < t.hi; i++ {
 		if warms && (i-t.lo)%archive.WarmMessages == 0 {
 			w.warm(w.snapshot, t, i, t.hi)
 		}
-		truth, read := w.at(w.snapshot, t, i, w.request)
-		switch truth.verdict() {
-		case Yes:
-			m := t.segment.At(i)
-			w.collector.message(m)
+		truth, read := w.decide(t, i)
+		if verdict := truth.verdict(); verdict == Yes || (verdict == Damaged && w.undecided()) {
+			show(i)
 			read = true
-		case Damaged:
-			w.damaged++
-			if w.request.IncludeDamaged {
-				w.collector.message(t.segment.At(i))
-			}
 		}
 		if read && w.stops() {
 			return
@@ -158,8 +184,8 @@ func (w *scanWorker) byColumns(t *stretch) bool {
 		w.answers.answered += t.len()
 		return true
 	}
-	if c, ok := w.collector.(*counter); ok && t.whole() {
-		if n, damaged, ok := w.answers.count(); ok {
+	if c, ok := w.collector.(*counter); ok && t.whole() && len(w.limits.values) == 0 {
+		if n, damaged, ok := w.answers.count(); ok && (damaged == 0 || !w.limits.readsUndecided(t.segment)) {
 			if c.n += n; w.request.IncludeDamaged {
 				c.n += damaged
 			}
@@ -170,9 +196,9 @@ func (w *scanWorker) byColumns(t *stretch) bool {
 	}
 	w.answers.answered += t.len()
 	if w.answers.union == isYes && !t.timed {
-		w.collector.segment(t.segment, w.answers.every(t))
+		w.showSegment(t.segment, w.answers.every(t))
 	} else if matches := w.settle(t); len(matches) > 0 {
-		w.collector.segment(t.segment, matches)
+		w.showSegment(t.segment, matches)
 	}
 	return true
 }
@@ -186,6 +212,9 @@ func (w *scanWorker) settle(t *stretch) []int32 {
 		read |= isYes
 	}
 	all, candidates := w.answers.sift(t)
+	if w.limits.readsUndecided(t.segment) {
+		w.reopenUndecided(all, candidates)
+	}
 	if t.segment.Away() && !t.timed && w.answers.union&isOpen != 0 {
 		w.readBlocks(t, all, candidates)
 	}
@@ -231,7 +260,7 @@ func (w *scanWorker) undecided() bool {
 // readOne decides message i of t, of which columns have told these truths.
 func (w *scanWorker) readOne(t *stretch, i int, told truths) truths {
 	if told&isOpen != 0 {
-		truth, _ := w.at(w.snapshot, t, i, w.request)
+		truth, _ := w.decide(t, i)
 		return truth
 	}
 	w.skipped++
@@ -245,7 +274,7 @@ func (w *scanWorker) readOne(t *stretch, i int, told truths) truths {
 // wholeShapes answers for a whole segment by the counts of its shapes, if all are
 // decided.
 func (w *scanWorker) wholeShapes(t *stretch) bool {
-	if !w.shaped || t.timed || w.request.IncludeDamaged || t.lo > 0 || t.hi < t.segment.Len() {
+	if !w.shaped || t.timed || w.request.IncludeDamaged || len(w.limits.values) > 0 || t.lo > 0 || t.hi < t.segment.Len() {
 		return false
 	}
 	counts := t.shapeCounts()

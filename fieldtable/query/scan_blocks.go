@@ -66,7 +66,7 @@ func (w *scanWorker) readBlock(block *stretch, from int, open []int32, all []tru
 			return false
 		}
 		w.answers.answered--
-		all[index], _ = w.at(w.snapshot, block, i, w.request)
+		all[index], _ = w.decide(block, i)
 	}
 	if len(open) > fewMessages && read > len(open)*3/4 {
 		b.required = nil

@@ -74,16 +74,25 @@ func (m cachedMatches) union() truths {
 
 func (m cachedMatches) fill(out []truths) {
 	fillWith(out, isNo)
+	for i, truth := range m.each {
+		out[i] = truth
+	}
+}
+
+// each yields the index and the truths of each message that may match.
+func (m cachedMatches) each(yield func(int, truths) bool) {
 	v := varints(m)
 	v.uint()
 	v.uint()
 	for i := 0; len(v) > 0; {
 		n := v.count()
 		i += n / 2
-		if n%2 == 0 {
-			out[i] = isYes
-		} else {
-			out[i] = noOrYes
+		truth := isYes
+		if n%2 == 1 {
+			truth = noOrYes
+		}
+		if !yield(i, truth) {
+			return
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (s *History) FetchColumn(first uint64, name string, codes bool) []byte {
 		return slices.Clone(b)
 	}
 	l := s.sealedWith(first)
-	if l == nil || l.columns.raw == 0 {
+	if l == nil || l.first != first || l.columns.raw == 0 {
 		return nil
 	}
 	f, err := s.disk.view(l.name)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
@@ -23,7 +24,7 @@ const (
 	largeGroup = 32
 	// mostMerged bounds the memory of a merge, in bytes.
 	mostMerged = 8 << 20
-	// mostOutline is the size up to which the outline of a column is repeated in the index, in bytes.
+	// mostOutline is the size of an outline up to which its column is repeated in the index, in bytes.
 	mostOutline = 512
 )
 
@@ -153,16 +154,16 @@ func (s *History) buildIndex(l *sealedFile) error {
 	for _, section := range built.Sections {
 		w.add(section.Name, section.Data)
 	}
-	outlines := s.smallOutlines(l)
+	columns := s.smallColumns(l)
 	for _, c := range built.Columns {
-		if _, inSegment := outlines[c.Name]; !inSegment {
-			w.add(outlineSection+c.Name, c.Outline)
-			w.add(codesSection+c.Name, c.Codes)
+		if _, inSegment := columns[c.Name]; !inSegment {
+			columns[c.Name] = &c
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(outlines)) {
-		if outlines[name] != nil {
-			w.add(outlineSection+name, outlines[name])
+	for _, name := range slices.Sorted(maps.Keys(columns)) {
+		if c := columns[name]; c != nil {
+			w.add(outlineSection+name, c.Outline)
+			w.add(codesSection+name, c.Codes)
 		}
 	}
 	x, content := w.finish()
@@ -172,25 +173,30 @@ func (s *History) buildIndex(l *sealedFile) error {
 	return s.replaceIndexes(nil, x, content)
 }
 
-// smallOutlines returns the outlines of a segment file's columns by name, nil for a large one. With them in the
-// index, a count opens no segment file.
-func (s *History) smallOutlines(l *sealedFile) map[string][]byte {
-	outlines := map[string][]byte{}
+// smallColumns returns the columns of a segment file by name, nil for one with many values. With them in the index, a
+// count opens no segment file.
+func (s *History) smallColumns(l *sealedFile) map[string]*archive.ColumnRecord {
+	columns := map[string]*archive.ColumnRecord{}
 	f, err := s.disk.view(l.name)
 	if err != nil {
-		return outlines
+		return columns
 	}
 	defer func() { _ = f.Close() }()
+
 	r := sealedReader{f: f, seed: s.seedOf(l.first), codec: s.codec}
 	list, _ := r.block(nil, l.columns) // FetchColumn reports damage
 	for c := range eachColumn(list) {
-		var outline []byte
-		if c.outline.raw <= mostOutline {
-			outline, _ = r.block(nil, c.outline)
+		columns[string(c.name)] = nil
+		if c.outline.raw > mostOutline {
+			continue
 		}
-		outlines[string(c.name)] = outline
+		outline, errOutline := r.block(nil, c.outline)
+		codes, errCodes := r.block(nil, c.codes)
+		if errOutline == nil && errCodes == nil {
+			columns[string(c.name)] = &archive.ColumnRecord{Outline: outline, Codes: codes}
+		}
 	}
-	return outlines
+	return columns
 }
 
 // roomForIndex reports whether the index of l fits within the size limit. That of new messages makes room as they

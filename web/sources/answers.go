@@ -71,6 +71,7 @@ func (v View) cover(
 	}
 	defer end()
 	r := q.whole()
+	r.Limits = q.limits
 	covered := v.CoverageOf(q)
 	e, err := scan(ctx, r)
 	if !timedOutOrNil(err) {
@@ -80,7 +81,7 @@ func (v View) cover(
 	if err != nil {
 		covered.TimedOut(e.Scanned + e.Skipped + e.Answered)
 	}
-	return covered, nil
+	return covered.WithTruncated(e.Limited), nil
 }
 
 // EachAfter is EachIn for the matches of q between a position and the end of v. Nil is the beginning.

@@ -48,7 +48,7 @@ func (v View) span(ctx context.Context, q Query, clock *query.Operand, limit tim
 }
 
 // SpanOn returns the first and the last time of all messages on the clock of q, as far as it finds them
-// within limit.
+// within limit. They may be rounded down to seconds.
 func (v View) SpanOn(ctx context.Context, q Query, limit time.Duration) (first, last time.Time) {
 	var timed *query.Filter
 	if v.omits(&q) {
@@ -66,7 +66,8 @@ func (v View) SpanOn(ctx context.Context, q Query, limit time.Duration) (first, 
 		return first, last
 	}
 	defer end()
-	all := Query{Dialect: q.Dialect}
-	span, _, _, _ := v.parts(timed, all.whole()).Timeline(ctx, q.Clock, query.Axis{})
+	all := (&Query{Dialect: q.Dialect}).whole()
+	all.WholeSeconds = true
+	span, _, _, _ := v.parts(timed, all).Timeline(ctx, q.Clock, query.Axis{})
 	return span.First, span.Last
 }

@@ -27,6 +27,8 @@ type Failures struct {
 	Coverage Coverage
 	// Explained is set once the groups have their insights.
 	Explained bool
+
+	limited uint64 // see Query.CountingLimited
 }
 
 // FailureGroup is the messages of one cause in all sources.
@@ -67,7 +69,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 	if last := v.set.lastFailures.Load(); last != nil && last.key == key && key != "" {
 		found := last.Failures
 		found.Groups = slices.Clone(found.Groups)
-		found.Coverage = v.CoverageOf(q).WithTruncated(found.Truncated)
+		found.Coverage = v.CoverageOf(q).WithTruncated(found.Truncated).WithTruncated(found.limited)
 		return found, nil
 	}
 	found, err := v.groupFailures(ctx, q, limit)
@@ -91,7 +93,7 @@ func (v View) failuresKey(q Query) string {
 	if !filter.Repeatable() || (q.By != nil && (q.By.String() == "$left" || q.By.String() == skippedProperty)) {
 		return ""
 	}
-	key := fmt.Sprintf("%q %v %p %v %v %d %d", filter, q.By, r.Dialect, r.From, r.To, q.Limit, v.omissionKey(&q))
+	key := fmt.Sprintf("%q %v %p %v %v %d %d %t", filter, q.By, r.Dialect, r.From, r.To, q.Limit, v.omissionKey(&q), q.limits != nil)
 	for i, m := range v.members {
 		key += fmt.Sprintf(" %d %p %d %d", m.ordinal, m.dialect(), v.snaps[i].First(), v.snaps[i].Last())
 	}
@@ -105,13 +107,15 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 	}
 	defer end()
 	axis := axisOver(v.span(ctx, q, nil, limit), causeBars)
-	causes, err := v.parts(q.Filter, q.whole()).Causes(ctx, q.By, axis, q.Limit)
+	r := q.whole()
+	r.Limits = q.limits
+	causes, err := v.parts(q.Filter, r).Causes(ctx, q.By, axis, q.Limit)
 	if !timedOutOrNil(err) {
 		return Failures{}, err
 	}
 	found := Failures{
 		Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other, Ungrouped: causes.Ungrouped,
-		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Undecided: causes.Damaged, Axis: axis,
+		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Undecided: causes.Damaged, Axis: axis, limited: causes.Limited,
 	}
 	for cause, g := range causes.Groups {
 		example := Key{Seq: g.Example}
@@ -129,6 +133,7 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 	if err != nil {
 		found.Coverage.TimedOut(causes.Scanned + causes.Skipped + causes.Answered)
 	}
+	found.Coverage = found.Coverage.WithTruncated(found.limited)
 	return found, nil
 }
 

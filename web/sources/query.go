@@ -60,6 +60,7 @@ type Query struct {
 	// named are the paths that the user wrote outside the filter, and counted the one whose values are the answer.
 	named   []*query.Operand
 	counted *query.Operand
+	limits  *query.Limits // see CountingLimited
 }
 
 // Counting returns q for an answer that lists the values of a path, so that its hints cover that path too.

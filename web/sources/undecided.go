@@ -3,7 +3,6 @@ package sources
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -12,7 +11,7 @@ import (
 
 // UndecidedCount counts the messages that may match a filter, and that an export leaves out.
 type UndecidedCount struct {
-	// Limited is that of [View.CountLimited].
+	// Limited is that of [query.Explain].
 	Limited uint64
 	// Cut of those are stored with a part of their body, so another reading may decide them.
 	Cut int
@@ -71,19 +70,19 @@ func (c *UndecidedCount) add(v View, m archive.Message, limited bool) {
 	}
 }
 
-// CountLimited counts the messages that an answer to q lacks because of headerglass's own limits on bodies: the filter
-// cannot decide them, or they match and one of the values, which may be nil, cannot be read. If the question names the
-// body, it reads every match again, so call it only for an answer that has met such a message, or may have.
-func (v View) CountLimited(ctx context.Context, q Query, values ...*query.Operand) (uint64, error) {
-	ctx, end, err := v.ask(ctx, math.MaxInt64)
-	if err != nil {
-		return 0, err
-	}
-	defer end()
-
-	values = slices.DeleteFunc(slices.Clone(values), func(o *query.Operand) bool { return o == nil })
-	return v.parts(q.Filter, q.whole()).CountLimited(ctx, values...)
+// CountingLimited returns q for an answer whose coverage leaves out the messages that it lacks because of headerglass's own
+// limits on bodies: the filter cannot decide them, or they match and one of the values, which may be nil, cannot be read.
+// It is for [View.Count], [View.Values] and [View.Failures].
+func (q *Query) CountingLimited(values ...*query.Operand) Query {
+	counting := *q
+	counting.limits = &query.Limits{Values: values}
+	return counting
 }
 
-// GroupsByBodyField reports whether By may be unreadable, which [View.Failures] does not tell.
-func (q *Query) GroupsByBodyField() bool { return q.By != nil && q.By.ReadsBodyField() }
+// BodyFieldOfGroups returns By if that is a field of the body, which may be unreadable, and otherwise nil.
+func (q *Query) BodyFieldOfGroups() *query.Operand {
+	if q.By != nil && q.By.ReadsBodyField() {
+		return q.By
+	}
+	return nil
+}

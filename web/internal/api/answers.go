@@ -2,7 +2,6 @@ package api
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 	"strconv"
 	"time"
@@ -43,25 +42,11 @@ func (a *API) Count(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	n, covered, err := req.View.Count(r.Context(), req.Query, a.wholeScan())
+	n, covered, err := req.View.Count(r.Context(), req.Query.CountingLimited(), a.wholeScan())
 	if err != nil {
 		return err
 	}
-	if n.Damaged > 0 {
-		if covered, err = withLimited(r.Context(), &req, covered, nil); err != nil {
-			return err
-		}
-	}
 	return Write(w, &matchCount{n.Matched, n.Damaged, newCoverage(covered), hintFor(r, &req, n.Matched, n.Damaged)})
-}
-
-// withLimited takes the messages out of a coverage that the limits on bodies have left undecided. value may be nil.
-func withLimited(ctx context.Context, req *params.Request, covered sources.Coverage, value *query.Operand) (sources.Coverage, error) {
-	if covered.Why != "" { // a response names one reason
-		return covered, nil
-	}
-	limited, err := req.View.CountLimited(ctx, req.Query, value)
-	return covered.WithTruncated(limited), err
 }
 
 type valueCounts struct {
@@ -106,14 +91,9 @@ func (a *API) Values(w http.ResponseWriter, r *http.Request) error {
 	if n, err := strconv.Atoi(r.URL.Query().Get("limit")); err == nil && n > 0 {
 		most = min(n, maxValues)
 	}
-	f, covered, err := req.View.Values(r.Context(), req.Query, of, most, a.wholeScan())
+	f, covered, err := req.View.Values(r.Context(), req.Query.CountingLimited(of), of, most, a.wholeScan())
 	if err != nil {
 		return err
-	}
-	if f.Damaged+f.Unreadable > 0 {
-		if covered, err = withLimited(r.Context(), &req, covered, of); err != nil {
-			return err
-		}
 	}
 	values := convert(f.Values, func(v query.FacetValue) valueCount {
 		return valueCount{octets(v.Text), nullIfEmpty(v.Type()), v.Count, v.Cut}

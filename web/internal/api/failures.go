@@ -94,7 +94,7 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := req.View.Failures(r.Context(), req.Query, a.wholeScan())
+	found, err := req.View.Failures(r.Context(), req.Query.CountingLimited(req.Query.BodyFieldOfGroups()), a.wholeScan())
 	if err != nil {
 		return err
 	}
@@ -121,11 +121,6 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			TimeIsFirst: g.Retried.Count, MostAttempts: g.Retried.MostAttempts,
 		}
 	})
-	if found.Undecided > 0 || req.Query.GroupsByBodyField() {
-		if found.Coverage, err = withLimited(r.Context(), &req, found.Coverage, req.Query.By); err != nil {
-			return err
-		}
-	}
 	return Write(w, &failureGroups{
 		groups, found.Matched, found.Failed, found.Other, found.Ungrouped, found.Truncated, found.Unrecorded,
 		newCoverage(found.Coverage), found.Explained, hintFor(r, &req, found.Matched, found.Undecided),

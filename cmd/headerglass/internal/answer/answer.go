@@ -46,7 +46,7 @@ type Answer struct {
 	Matched, Undecided uint64
 	// Unreadable counts the matches whose value for Top or Order cannot be read.
 	Unreadable uint64
-	// Truncated and Unrecorded are those of [sources.Failures]. Truncated also has [sources.View.CountLimited].
+	// Truncated and Unrecorded are those of [sources.Failures]. Truncated also has [query.Explain.Limited].
 	Truncated, Unrecorded uint64
 	// Ungrouped counts the failures whose value of By forms no group.
 	Ungrouped uint64
@@ -79,13 +79,13 @@ const unlimited = time.Duration(math.MaxInt64)
 
 // Add adds the messages of a view. The error may be ErrEnough.
 func (a *Answer) Add(ctx context.Context, v sources.View) error {
-	undecided, unreadable := a.Undecided, a.Unreadable
+	undecided := a.Undecided
 	err := a.addMatches(ctx, v)
 	if err != nil && !errors.Is(err, ErrEnough) {
 		return err
 	}
-	if err := a.addLimited(ctx, v, a.Undecided > undecided || a.Unreadable > unreadable); err != nil {
-		return err
+	if a.hasEnough() {
+		a.Truncated = 0
 	}
 
 	if a.hinter == nil {
@@ -195,6 +195,7 @@ func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {
 	for i, of := range v.Archives() {
 		a.setDialect(of.Origin().Source, dialects[i])
 	}
+	unreadable := a.Unreadable
 	switch {
 	case a.Top != nil:
 		return a.addValues(ctx, v)
@@ -209,8 +210,14 @@ func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {
 	if err != nil {
 		return err
 	}
-	n, _, err := v.Count(ctx, a.Query, unlimited)
+
+	var values []*query.Operand
+	if a.Unreadable > unreadable || a.BodyFieldOfGroups() != nil {
+		values = a.decidingValues()
+	}
+	n, _, err := v.Count(ctx, a.CountingLimited(values...), unlimited)
 	a.Matched, a.Undecided = a.Matched+n.Matched, a.Undecided+n.Damaged
+	a.Truncated += n.Limited
 	return err
 }
 

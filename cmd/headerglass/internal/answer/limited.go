@@ -41,21 +41,6 @@ func (a *Answer) decidingValues() (values []*query.Operand) {
 	return values
 }
 
-// addLimited adds the messages of v that the limits on bodies have left undecided. met says that v has undecided ones.
-func (a *Answer) addLimited(ctx context.Context, v sources.View, met bool) error {
-	if a.hasEnough() {
-		a.Truncated = 0
-		return nil
-	}
-	if !met && !a.GroupsByBodyField() {
-		return nil
-	}
-
-	limited, err := v.CountLimited(ctx, a.Query, a.decidingValues()...)
-	a.Truncated += limited
-	return err
-}
-
 // withLimited completes the coverage of a list. Its pages tell only that they have met undecided messages, and not why.
 func (s *Server) withLimited(ctx context.Context, a *Answer, covered sources.Coverage) (_ sources.Coverage, err error) {
 	if s.metUndecided {

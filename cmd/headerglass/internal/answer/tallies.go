@@ -27,8 +27,9 @@ func (a *Answer) addValues(ctx context.Context, v sources.View) error {
 	if v.Kept() <= sources.BatchMessages {
 		most = math.MaxInt
 	}
-	f, _, err := v.Values(ctx, a.Query, a.Top, most, unlimited)
+	f, _, err := v.Values(ctx, a.CountingLimited(a.Top), a.Top, most, unlimited)
 	a.Matched += f.Matched
+	a.Truncated += f.Limited
 	a.Undecided = a.Undecided + f.Damaged
 	a.Unreadable = a.Unreadable + f.Unreadable
 	a.Bounded = a.Bounded || f.Bounded
