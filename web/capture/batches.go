@@ -5,17 +5,12 @@ import (
 	"context"
 	"errors"
 	"io"
-	"runtime"
 	"slices"
 )
 
-const (
-	// batchBytes is about how much text one goroutine parses at a time. It is less than longString, since bodyFilter
-	// takes the lines of one read for short.
-	batchBytes = 256 << 10
-	// mostAhead bounds the batches that are read but not recorded, and so their memory, on machines with many cores.
-	mostAhead = 16
-)
+// batchBytes is about how much text one goroutine parses at a time. It is less than longString, since bodyFilter
+// takes the lines of one read for short.
+const batchBytes = 256 << 10
 
 // batch is a run of whole lines. Batches are parsed side by side, and recorded in order.
 type batch struct {
@@ -29,7 +24,6 @@ type batch struct {
 	parser *lineParser
 	lines  []numberedLine
 	count  int // of lines, blank ones too
-	parsed chan struct{}
 }
 
 type numberedLine struct {
@@ -103,7 +97,8 @@ func (l *lineSplitter) fill(b *batch) {
 // readBatches records the lines of in, in order. It reads and records in the caller's goroutine, so nothing is left
 // waiting for a pipe when it returns.
 func readBatches(ctx context.Context, in *lineSplitter, s *streams) error {
-	var ahead, spare []*batch
+	var work pipeline
+	var spare []*batch
 	lines := 0
 
 	for {
@@ -114,34 +109,26 @@ func readBatches(ctx context.Context, in *lineSplitter, s *streams) error {
 		spare = slices.Delete(spare, 0, 1)
 		in.fill(b)
 
-		b.parsed = make(chan struct{})
-		go func() {
-			defer close(b.parsed)
-			b.parse()
-		}()
-		ahead = append(ahead, b)
-
-		stay := min(2*runtime.GOMAXPROCS(0), mostAhead)
-		if in.mayPause || b.end != nil || b.isLarge() {
-			stay = 0
+		err := work.add(b.parse, func() error {
+			err := s.recordBatch(ctx, b, lines)
+			lines += b.count
+			if !b.isLarge() {
+				spare = append(spare, b)
+			}
+			return err
+		})
+		last := b.end != nil
+		if err == nil && (in.mayPause || last || b.isLarge()) {
+			err = work.finish()
 		}
-		for ; len(ahead) > stay; ahead = slices.Delete(ahead, 0, 1) {
-			first := ahead[0]
-			if err := s.recordBatch(ctx, first, lines); err != nil || first.end != nil {
-				return err
-			}
-			lines += first.count
-			if !first.isLarge() {
-				spare = append(spare, first)
-			}
+		if err != nil || last {
+			return err
 		}
 	}
 }
 
-// recordBatch waits until b is parsed. before is how many lines of the file come before it.
+// recordBatch takes a batch that is parsed. before is how many lines of the file come before it.
 func (s *streams) recordBatch(ctx context.Context, b *batch, before int) error {
-	<-b.parsed
-
 	for _, line := range b.lines {
 		if err := ctx.Err(); err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -39,7 +40,8 @@ func readLoose(dir fs.FS, name string, limit int, tooLong error) (loose, error) 
 	} else if err != nil {
 		return loose{}, &Error{Entry: name, Err: err}
 	}
-	left := int64(math.MaxInt64 - 1)
+	var left atomic.Int64
+	left.Store(math.MaxInt64 - 1)
 	data, err := (&entry{name: name, open: opener(dir, name)}).read(limit, tooLong, &left)
 	return loose{data, uint64(max(info.Size(), 0)), info.ModTime()}, err // #nosec G115 -- not negative
 }

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"sync/atomic"
+	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -12,19 +14,26 @@ import (
 
 var errTableEdited = errors.New("it was edited, but only repeats " + ContentHeaderBin + ": edit " + MessageJSON + " instead, and delete this file")
 
-// folder takes a message, with the edits that a line of JSON Lines would get. left is how many bytes may still be unpacked.
-func (s *streams) folder(d *folder, left *int64) error {
-	e, err := d.readHeader(left)
+// folderParser reads the folders of an export. It is for one goroutine.
+type folderParser struct {
+	*lineParser
+	bodyLimit int
+	left      *atomic.Int64 // how many bytes may still be unpacked
+}
+
+// parse returns a message, with the edits that a line of JSON Lines would get.
+func (p folderParser) parse(d *folder) parsedLine {
+	e, err := p.readHeader(d)
 	if err != nil {
-		return err
+		return parsedLine{err: err}
 	}
 
 	var beginning []byte // of a body that is too long to tell whether it was edited
 	if d.body != nil && e.Body == nil {
-		if e.Body, err = d.body.read(s.bodyLimit, nil, left); err != nil {
-			return err
+		if e.Body, err = d.body.read(p.bodyLimit, nil, p.left); err != nil {
+			return parsedLine{err: err}
 		}
-		if len(e.Body) == s.bodyLimit {
+		if len(e.Body) == p.bodyLimit {
 			beginning = e.Body
 			e.Body = nil
 		}
@@ -32,49 +41,71 @@ func (s *streams) folder(d *folder, left *int64) error {
 
 	line := checkExport(e)
 	if line.err != nil {
-		return &Error{Entry: cmp.Or(d.message, d.header).name, Err: line.err}
+		return parsedLine{err: &Error{Entry: cmp.Or(d.message, d.header).name, Err: line.err}}
 	}
 	if e.Body == nil {
 		e.Body = beginning
 	}
-	s.recordExport(line)
-	return nil
+	return line
 }
 
 // readHeader returns the message without the content of BodyBin.
-func (d *folder) readHeader(left *int64) (*exportLine, error) {
-	header, err := d.header.read(maxFrame, errHeader, left)
+func (p folderParser) readHeader(d *folder) (*exportLine, error) {
+	header, err := d.header.read(maxFrame, errHeader, p.left)
 	if err != nil {
 		return nil, err
 	}
-
-	e := &exportLine{inFolder: true}
-	e.BodyBytes = wire.ViewContentHeader(header).BodySize()
-	e.Received = d.header.modified
-	if d.message != nil {
-		text, err := d.message.read(maxLine, errFileLength, left)
-		if err != nil {
-			return nil, err
-		}
-		if err := decodeJSON(text, e); err != nil {
-			return nil, &Error{Entry: d.message.name, Err: err}
-		}
+	begin := func() *exportLine {
+		e := &exportLine{inFolder: true}
+		e.BodyBytes = wire.ViewContentHeader(header).BodySize()
+		e.Received = d.header.modified
+		return e
 	}
-	e.ContentHeader = header
-	return e, d.compareTable(e, left)
+
+	e := begin()
+	if d.message == nil {
+		e.ContentHeader = header
+		return e, nil
+	}
+	text, err := d.message.read(maxLine, errFileLength, p.left)
+	if err != nil {
+		return nil, err
+	}
+	agrees, errTable := p.repeatsTable(d, header)
+
+	readable, ok := p.decodeBytes(text, e)
+	if e.ContentHeader = header; ok && agrees && utf8.Valid(text) && p.repeats(readable, e) {
+		return e, nil
+	}
+
+	e = begin()
+	if err := decodeJSON(text, e); err != nil {
+		return nil, &Error{Entry: d.message.name, Err: err}
+	}
+	if e.ContentHeader = header; agrees || e.Headers == nil {
+		return e, nil
+	}
+	if errTable != nil {
+		return nil, errTable
+	}
+	return e, d.findEdited(e)
 }
 
-// compareTable finds out which file was edited if HeadersBin differs from the content header.
-func (d *folder) compareTable(e *exportLine, left *int64) error {
-	if d.table == nil || e.Headers == nil {
-		return nil
+// repeatsTable is false if HeadersBin differs from the content header.
+func (p folderParser) repeatsTable(d *folder, header []byte) (bool, error) {
+	if d.table == nil {
+		return true, nil
 	}
+	repeated, err := d.table.read(maxFrame, errHeader, p.left)
+	table, _ := wire.ViewContentHeader(header).HeaderTable()
+	return err == nil && bytes.Equal(repeated, table), err
+}
 
-	repeated, err := d.table.read(maxFrame, errHeader, left)
-	table, _ := wire.ViewContentHeader(e.ContentHeader).HeaderTable()
+// findEdited finds out which file was edited, since HeadersBin differs from the content header.
+func (d *folder) findEdited(e *exportLine) error {
 	switch {
-	case err != nil, bytes.Equal(repeated, table), e.bytesEdited():
-		return err
+	case e.bytesEdited():
+		return nil
 	case !e.HeaderChecksum.IsZero(), slices.ContainsFunc(fieldtable.Dialects(), e.agreesIn):
 		return &Error{Entry: d.table.name, Err: errTableEdited}
 	}

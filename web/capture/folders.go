@@ -1,6 +1,7 @@
 package capture
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,6 +32,7 @@ var (
 type entry struct {
 	name     string // with slashes
 	modified time.Time
+	size     uint64 // as the directory has it; a longer file of a zip cannot be read
 	open     func() (io.ReadCloser, error)
 }
 
@@ -59,8 +62,10 @@ func sortFolders(all []*folder) int {
 	return len(places)
 }
 
-// mergeByArrival orders sorted folders of several sources as an export does. It reads at most left bytes.
-func mergeByArrival(all []*folder, left int64) {
+// mergeByArrival orders sorted folders of several sources as an export does. It reads at most so many bytes.
+func mergeByArrival(all []*folder, most int64) {
+	var left atomic.Int64
+	left.Store(most)
 	arrived, latest := map[*folder]time.Time{}, map[string]time.Time{}
 	for _, d := range all {
 		var about struct{ Received time.Time }
@@ -78,9 +83,11 @@ func mergeByArrival(all []*folder, left int64) {
 	})
 }
 
-// folders reads the files of an export, at most left bytes. Only messages that have a content-header.bin
+// folders reads the files of an export, at most so many bytes. Only messages that have a content-header.bin
 // count. ordered says that the entries are in the order in which the export wrote them.
-func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, left int64) error {
+func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, most int64) error {
+	var left atomic.Int64
+	left.Store(most)
 	byName := make(map[string]*folder)
 	var all []*folder
 	for _, e := range entries {
@@ -114,37 +121,32 @@ func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, l
 	}
 	named := func(d *folder) bool { return !strings.HasSuffix("/"+d.source(), "/") }
 	if sortFolders(all) > 1 && !ordered && slices.ContainsFunc(all, named) {
-		mergeByArrival(all, left)
+		mergeByArrival(all, left.Load())
 	}
-	for _, d := range all {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		if err := s.folder(d, &left); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.recordFolders(ctx, all, &left)
 }
+
+// smallFile is how many bytes are allocated for a file before they have been read.
+const smallFile = 8 << 10
 
 // read reads the file. One that is longer than the limit is an error, or, when tooLong is
 // nil, read up to there.
-func (f *entry) read(limit int, tooLong error, left *int64) ([]byte, error) {
+func (f *entry) read(limit int, tooLong error, left *atomic.Int64) ([]byte, error) {
 	fail := func(err error) ([]byte, error) { return nil, &Error{Entry: f.name, Err: err} }
 	r, err := f.open()
 	if err != nil {
 		return fail(err)
 	}
 	defer r.Close()
-	b, err := io.ReadAll(io.LimitReader(r, min(int64(limit)+1, *left+1)))
-	*left -= int64(len(b))
+	b := bytes.NewBuffer(make([]byte, 0, min(f.size, smallFile)+bytes.MinRead))
+	n, err := b.ReadFrom(io.LimitReader(r, min(int64(limit)+1, left.Load()+1)))
 	switch {
 	case err != nil:
 		return fail(err)
-	case *left < 0:
+	case left.Add(-n) < 0:
 		return fail(errInflation)
-	case len(b) > limit && tooLong != nil:
+	case b.Len() > limit && tooLong != nil:
 		return fail(tooLong)
 	}
-	return b[:min(len(b), limit)], nil
+	return b.Bytes()[:min(b.Len(), limit)], nil
 }

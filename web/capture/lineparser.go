@@ -29,16 +29,23 @@ func newLineParser() *lineParser {
 // decode returns the members up to the first one that is wrong. It leaves out readable members that only repeat the
 // bytes: they are half of a line, and comparing them costs less than parsing them.
 func (p *lineParser) decode(text []byte) (*exportLine, error) {
-	if before, readable, after, ok := cutReadable(text); ok {
-		e := new(exportLine)
-		p.scratch = append(append(p.scratch[:0], before...), after...)
-		if jsonv2.Unmarshal(p.scratch, e, p.options) == nil && p.repeats(readable, e) {
-			return e, nil
-		}
+	e := new(exportLine)
+	if readable, ok := p.decodeBytes(text, e); ok && p.repeats(readable, e) {
+		return e, nil
 	}
 
-	e := new(exportLine)
+	e = new(exportLine)
 	return e, jsonv2.Unmarshal(text, e, p.options)
+}
+
+// decodeBytes decodes all members but the readable ones, and returns the text of those.
+func (p *lineParser) decodeBytes(text []byte, into *exportLine) (readable []byte, ok bool) {
+	before, readable, after, ok := cutReadable(text)
+	if !ok {
+		return nil, false
+	}
+	p.scratch = append(append(p.scratch[:0], before...), after...)
+	return readable, jsonv2.Unmarshal(p.scratch, into, p.options) == nil
 }
 
 // cutReadable finds what typedjson.AppendReadable has written, if nothing before it is nested.

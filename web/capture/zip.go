@@ -1,12 +1,13 @@
 package capture
 
 import (
-	"archive/zip"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/klauspost/compress/zip"
 
 	"github.com/headerglass/headerglass/web/internal/exportcomment"
 )
@@ -36,7 +37,7 @@ func readZip(ctx context.Context, f *File, s *streams, _ Config) error {
 	entries := make([]*entry, len(z.File))
 	for i, file := range z.File {
 		// Windows PowerShell writes backslashes.
-		entries[i] = &entry{strings.ReplaceAll(file.Name, `\`, "/"), file.Modified, file.Open}
+		entries[i] = &entry{strings.ReplaceAll(file.Name, `\`, "/"), file.Modified, file.UncompressedSize64, file.Open}
 	}
 	return s.folders(ctx, entries, strings.Contains(z.Comment, exportcomment.Prefix), f.size*maxInflation)
 }
