@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"hash/crc32"
 	"slices"
 	"sync/atomic"
 	"unicode/utf8"
@@ -93,11 +94,11 @@ func (p folderParser) readHeader(d *folder) (*exportLine, error) {
 
 // repeatsTable is false if HeadersBin differs from the content header.
 func (p folderParser) repeatsTable(d *folder, header []byte) (bool, error) {
-	if d.table == nil {
+	table, _ := wire.ViewContentHeader(header).HeaderTable()
+	if d.table == nil || (d.table.size == uint64(len(table)) && d.table.sum == crc32.ChecksumIEEE(table)) {
 		return true, nil
 	}
 	repeated, err := d.table.read(maxFrame, errHeader, p.left)
-	table, _ := wire.ViewContentHeader(header).HeaderTable()
 	return err == nil && bytes.Equal(repeated, table), err
 }
 

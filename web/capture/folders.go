@@ -33,6 +33,7 @@ type entry struct {
 	name     string // with slashes
 	modified time.Time
 	size     uint64 // as the directory has it; a longer file of a zip cannot be read
+	sum      uint32 // the CRC-32 that a zip has of it; 0: unknown
 	open     func() (io.ReadCloser, error)
 }
 

@@ -42,7 +42,7 @@ func readUnzipped(ctx context.Context, f *File, s *streams, _ Config) error {
 	if err := walkExport(f.dir, func(name string, e fs.DirEntry) error {
 		info, err := e.Info()
 		if err == nil {
-			entries = append(entries, &entry{name, info.ModTime(), uint64(max(info.Size(), 0)), opener(f.dir, name)})
+			entries = append(entries, &entry{name: name, modified: info.ModTime(), size: uint64(max(info.Size(), 0)), open: opener(f.dir, name)})
 		}
 		return err
 	}); err != nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/klauspost/compress/zip"
 
 	"github.com/headerglass/headerglass/web/internal/exportcomment"
@@ -27,7 +28,7 @@ var (
 
 // readZip reads an export.zip, also after it was unpacked and zipped again.
 func readZip(ctx context.Context, f *File, s *streams, _ Config) error {
-	limited := &directoryReader{r: f.at, left: maxDirectory}
+	limited := &directoryReader{r: newBlockReader(f.at), left: maxDirectory}
 	z, err := zip.NewReader(limited, f.size)
 	if err != nil {
 		return &Error{Offset: -1, Err: err}
@@ -37,7 +38,10 @@ func readZip(ctx context.Context, f *File, s *streams, _ Config) error {
 	entries := make([]*entry, len(z.File))
 	for i, file := range z.File {
 		// Windows PowerShell writes backslashes.
-		entries[i] = &entry{strings.ReplaceAll(file.Name, `\`, "/"), file.Modified, file.UncompressedSize64, file.Open}
+		entries[i] = &entry{
+			name: strings.ReplaceAll(file.Name, `\`, "/"), modified: file.Modified,
+			size: file.UncompressedSize64, sum: file.CRC32, open: file.Open,
+		}
 	}
 	return s.folders(ctx, entries, strings.Contains(z.Comment, exportcomment.Prefix), f.size*maxInflation)
 }
@@ -57,4 +61,35 @@ func (d *directoryReader) ReadAt(p []byte, off int64) (int, error) {
 	}
 	d.left -= int64(len(p))
 	return d.r.ReadAt(p, off)
+}
+
+// blockReader keeps the blocks that were read last, since each small file of a zip would take three system calls.
+type blockReader struct {
+	r      io.ReaderAt
+	blocks *lru.Cache[int64, []byte]
+}
+
+func newBlockReader(r io.ReaderAt) blockReader {
+	blocks, _ := lru.New[int64, []byte](2 * mostAhead) // the size is valid
+	return blockReader{r, blocks}
+}
+
+func (b blockReader) ReadAt(p []byte, off int64) (int, error) {
+	within := int(off % readBuffer)
+	if off < 0 || within+len(p) > readBuffer {
+		return b.r.ReadAt(p, off)
+	}
+
+	start := off - int64(within)
+	block, ok := b.blocks.Get(start)
+	if !ok {
+		block = make([]byte, readBuffer)
+		n, _ := b.r.ReadAt(block, start) // a read beyond n meets the error again
+		block = block[:n]
+		b.blocks.Add(start, block)
+	}
+	if within+len(p) > len(block) {
+		return b.r.ReadAt(p, off)
+	}
+	return copy(p, block[within:]), nil
 }

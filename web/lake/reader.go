@@ -56,7 +56,22 @@ type wanted struct {
 	partition parquet.Value
 }
 
+// slab makes many small copies with one allocation.
+type slab []byte
+
+func (s *slab) copyOf(b []byte) []byte {
+	const slabBytes = 32 << 10
+
+	if *s == nil || len(b) > cap(*s) {
+		*s = make([]byte, 0, max(len(b), slabBytes))
+	}
+	kept := append(*s, b...)
+	*s = kept[len(b):]
+	return slices.Clip(kept)
+}
+
 func wantedColumns() []wanted {
+	var kept slab
 	kind := func(kinds ...parquet.Kind) func(parquet.Type) bool {
 		return func(t parquet.Type) bool { return slices.Contains(kinds, t.Kind()) }
 	}
@@ -64,7 +79,7 @@ func wantedColumns() []wanted {
 		return wanted{name: name, what: what, required: required, fits: kind(parquet.ByteArray),
 			take: func(r *Row, _ parquet.Type, v parquet.Value) error {
 				if !v.IsNull() {
-					set(r, append([]byte{}, v.ByteArray()...))
+					set(r, kept.copyOf(v.ByteArray()))
 				} else if name == colContentHeader {
 					return errNoHeader
 				}
@@ -83,7 +98,9 @@ func wantedColumns() []wanted {
 			}},
 		{name: colBodySize, what: "integers", fits: kind(parquet.Int64, parquet.Int32),
 			take: func(r *Row, _ parquet.Type, v parquet.Value) error {
-				if n, err := strconv.ParseUint(v.String(), 10, 64); err == nil {
+				if v.Kind() == parquet.Int64 && v.Int64() >= 0 {
+					r.BodySize = v.Uint64()
+				} else if n, err := strconv.ParseUint(v.String(), 10, 64); err == nil {
 					r.BodySize = n
 				}
 				return nil
