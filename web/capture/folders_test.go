@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -137,13 +138,14 @@ func TestUnpackIsBounded(t *testing.T) {
 		{0, nil, 100, 0, nil},
 		{100, errHeader, 99, 0, errInflation},
 	} {
-		left := tt.left
+		var left atomic.Int64
+		left.Store(tt.left)
 		b, err := (&entry{name: z.File[0].Name, open: z.File[0].Open}).read(tt.limit, tt.tooLong, &left)
 		if len(b) != tt.octets || !errors.Is(err, tt.err) {
 			t.Errorf("%+v: %d octets, %v", tt, len(b), err)
 		}
-		if want := tt.left - int64(min(100, tt.limit+1)); left != want {
-			t.Errorf("%+v: %d octets are left, want %d", tt, left, want)
+		if want := tt.left - int64(min(100, tt.limit+1)); left.Load() != want {
+			t.Errorf("%+v: %d octets are left, want %d", tt, left.Load(), want)
 		}
 	}
 }
