@@ -129,8 +129,13 @@ func (h *countedHistory) askEverydayQuestions(t *testing.T, status source.Status
 			t.Errorf("%s: %sq=%s decompresses %d blocks of messages, want at most %d", status.Mode, c.path, c.filter, got, c.most)
 		}
 	}
-	if got := blocksOf("/api/count?", "$body.absent = 1"); got < 4*ofPage {
+
+	const ofBodies = "search('orders')"
+	if got := blocksOf("/api/count?", ofBodies); got < 4*ofPage {
 		t.Errorf("a question about bodies decompresses only %d blocks, so the counts above prove nothing", got)
+	}
+	if got := blocksOf("/api/count?", ofBodies); got > ofPage { // the hints take a sample
+		t.Errorf("asked again, it decompresses %d blocks", got)
 	}
 }
 

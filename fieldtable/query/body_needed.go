@@ -13,6 +13,8 @@ func mayReadBody(n node, reads func(*condition) bool) (may bool) {
 	switch n := n.(type) {
 	case everything, damageCheck:
 		return false
+	case *everywhere:
+		return n.phrase != nil // a search also looks in the failure
 	case negation:
 		return mayReadBody(n.of, reads)
 	case *unknownCheck:

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -22,17 +23,25 @@ type limitCounter struct {
 	index   indexReader
 	scratch Scratch
 	n       uint64
+
+	// cache has the filter's share of each segment of a history, so that asking again reads no message.
+	cache matchCache
+	told  bool // it has answered for the current segment
 }
 
-func (r *PageRequest) limitCounter(q *Filter, columns archive.Columns) (c limitCounter) {
+func (r *PageRequest) limitCounter(x *Matcher, columns archive.Columns) (c limitCounter) {
 	if r.Limits == nil {
 		return c
 	}
 
+	q := x.filter
 	c.request = r
 	if q.MayReadBody() {
 		c.filter = q
 		c.asText = q.readsBodyAsText()
+		if c.cache = r.matchCache(x, columns); c.cache.enabled() {
+			c.cache.name.Name = "limited " + c.cache.name.Name
+		}
 	}
 	c.values = slices.DeleteFunc(slices.Clone(r.Limits.Values), func(o *Operand) bool { return o == nil || !o.MayReadBody() })
 
@@ -48,12 +57,33 @@ func (c *limitCounter) mayMeet(g archive.Segment) bool {
 	return c.index.section(g, sectionCauses) == nil
 }
 
+// begin adds the filter's share of t, if an earlier question has left it.
+func (c *limitCounter) begin(t *stretch) {
+	c.told = false
+	if !c.cache.enabled() || !t.whole() {
+		return
+	}
+	if kept := varints(c.cache.get(t.segment)); kept != nil {
+		c.n += kept.uint()
+		c.told = true
+	}
+}
+
+// remember keeps the filter's share of a whole segment.
+func (c *limitCounter) remember(g archive.Segment, n uint64) {
+	if c.cache.enabled() && c.readsUndecided(g) {
+		c.cache.columns.FromIndex(g, c.cache.name, func() []byte { return binary.AppendUvarint(nil, n) })
+	}
+}
+
 // readsUndecided reports whether the messages of g that columns leave undecided have to be read, to tell why.
-func (c *limitCounter) readsUndecided(g archive.Segment) bool { return c.filter != nil && c.mayMeet(g) }
+func (c *limitCounter) readsUndecided(g archive.Segment) bool {
+	return c.filter != nil && !c.told && c.mayMeet(g)
+}
 
 // addUndecided takes the message that the filter has just read into s.
 func (c *limitCounter) addUndecided(s *Scratch) {
-	if c.filter != nil && s.metBodyLimit(func() bool { return c.asText }) {
+	if c.filter != nil && !c.told && s.metBodyLimit(func() bool { return c.asText }) {
 		c.n++
 	}
 }

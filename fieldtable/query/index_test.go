@@ -150,8 +150,9 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 		limiting := r
 		limiting.Limits = &Limits{[]*Operand{operand(t, "$failure.type")}}
 		limited, errLimited := q.Count(t.Context(), s, limiting)
+		again, _ := q.Count(t.Context(), s, limiting)
 		kinds, errKinds := Parts{{q, s, r}}.Kinds(t.Context(), nil, operand(t, "$time"), Axis{testTime, time.Minute, 10})
-		got["counts"] = fmt.Sprint(limited.Limited, limited.Matched, limited.Damaged, errLimited, kinds.Matched, errKinds)
+		got["counts"] = fmt.Sprint(limited.Limited, again.Limited, limited.Matched, limited.Damaged, errLimited, kinds.Matched, errKinds)
 		for _, k := range kinds.Kinds {
 			got[fmt.Sprint(k.Values, k.Layout(), k.Shape == nil)] = fmt.Sprint(k.Count, k.Damaged, k.First.Unix(), k.Last.Unix(), k.Newest, k.Bars)
 		}

@@ -88,7 +88,7 @@ func (q *Filter) scan(
 		wg.Go(func() {
 			w := scanWorker{Matcher: r.matcher(q), collector: c, ctx: ctx, snapshot: s, request: &r}
 			w.answers = r.answers(w.Matcher, s, columns)
-			w.limits = r.limitCounter(q, columns)
+			w.limits = r.limitCounter(w.Matcher, columns)
 			for end := run; end-run < len(work) && ctx.Err() == nil; {
 				end = int(next.Add(int64(run)))
 				for i := end - run; i < min(end, len(work)) && ctx.Err() == nil; i++ {
@@ -128,6 +128,7 @@ type scanWorker struct {
 type failureCollector interface{ readsFailures() bool }
 
 func (w *scanWorker) run(t *stretch) {
+	w.limits.begin(t)
 	if w.misses(w.snapshot, t) || w.wholeShapes(t) || w.byColumns(t) {
 		return
 	}
@@ -212,6 +213,7 @@ func (w *scanWorker) settle(t *stretch) []int32 {
 		read |= isYes
 	}
 	all, candidates := w.answers.sift(t)
+	limited := w.limits.n
 	if w.limits.readsUndecided(t.segment) {
 		w.reopenUndecided(all, candidates)
 	}
@@ -239,8 +241,11 @@ func (w *scanWorker) settle(t *stretch) []int32 {
 		all[i] = w.readOne(t, i, all[i])
 		lost = lost || w.scratch.message.Lost() // it may be readable later
 	}
-	if a := w.answers; a.cache.enabled() && a.cached == nil && t.whole() && !lost && w.ctx.Err() == nil {
-		a.cache.put(segment, all, candidates)
+	if a := w.answers; a.cache.enabled() && t.whole() && !lost && w.ctx.Err() == nil {
+		w.limits.remember(segment, w.limits.n-limited)
+		if a.cached == nil {
+			a.cache.put(segment, all, candidates)
+		}
 	}
 	matches := candidates[:0]
 	for _, i := range candidates {
