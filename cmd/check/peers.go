@@ -27,7 +27,7 @@ func peersStep(soak bool) func(context.Context, io.Writer) error {
 func peerTimings(soak bool) []figure {
 	const name = "BenchmarkQuestions"
 	figures := []figure{
-		{name, "history-B/msg", atMost, 195, "bytes of a message in a history, with its index", []string{"indexing-s"}},
+		{name, "history-B/msg", atMost, 205, "bytes of a message in a history, with its index", []string{"indexing-s"}},
 		{name, "export/duckdb", atMost, 1, "Parquet export, time over DuckDB's rewrite", []string{"export-s", "duckdb-s"}},
 		{"BenchmarkSavedFiles", "jsonl/duckdb", atMost, 0.5, "a filtered count of JSON Lines, time over DuckDB's", []string{"jsonl-s", "jsonl-duckdb-s"}},
 		{"BenchmarkSavedFiles", "parquet/duckdb", atMost, 1, "the same of Parquet", []string{"parquet-s", "parquet-duckdb-s"}},

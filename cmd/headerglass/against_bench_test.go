@@ -25,25 +25,43 @@ func BenchmarkAgainst(b *testing.B) {
 	}
 	dir := buildNowAndThen(b, commit)
 
-	compare := func(b *testing.B, measure func(program string) map[string]time.Duration) {
-		then := measure(filepath.Join(dir, "then"))
-		now := measure(filepath.Join(dir, "now"))
-		for b.Loop() { // it is too slow to repeat
-		}
-		for _, job := range slices.Sorted(maps.Keys(now)) {
-			b.ReportMetric(1000*then[job].Seconds(), job+"-then-ms")
-			b.ReportMetric(1000*now[job].Seconds(), job+"-ms")
-			b.ReportMetric(now[job].Seconds()/then[job].Seconds(), job+"-ratio")
+	then, now := filepath.Join(dir, "then"), filepath.Join(dir, "now")
+
+	b.Run("history", func(b *testing.B) { reportRatios(b, askHistory(b, then), askHistory(b, now)) })
+	b.Run("sweep", func(b *testing.B) {
+		const size = 30_000
+		q := startBenchQueues(b, rabbittest.Options{})
+		both := []*sweep{newSweep(b, q, then, size), newSweep(b, q, now, size)}
+		sweepInTurns(both)
+		reportRatios(b, both[0].took, both[1].took)
+	})
+}
+
+// sweepInTurns alternates between the builds, since the machine's speed drifts by more than they may differ.
+func sweepInTurns(both []*sweep) {
+	const rounds = 3
+
+	for _, s := range both {
+		s.fillDeadLetters(s.b, s.size, 16)
+		s.readQueue()
+		s.act()
+	}
+	for range rounds {
+		for _, s := range both {
+			s.readFiles()
+			s.browse()
 		}
 	}
+}
 
-	b.Run("history", func(b *testing.B) {
-		compare(b, func(program string) map[string]time.Duration { return askHistory(b, program) })
-	})
-	b.Run("sweep", func(b *testing.B) {
-		q := startBenchQueues(b, rabbittest.Options{})
-		compare(b, func(program string) map[string]time.Duration { return runSweep(b, q, program, 100_000) })
-	})
+func reportRatios(b *testing.B, then, now map[string]time.Duration) {
+	for b.Loop() { // it is too slow to repeat
+	}
+	for _, job := range slices.Sorted(maps.Keys(now)) {
+		b.ReportMetric(1000*then[job].Seconds(), job+"-then-ms")
+		b.ReportMetric(1000*now[job].Seconds(), job+"-ms")
+		b.ReportMetric(now[job].Seconds()/then[job].Seconds(), job+"-ratio")
+	}
 }
 
 // askHistory has a program store a million messages of the demo. It returns the median time of each everyday question,

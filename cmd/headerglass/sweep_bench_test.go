@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"maps"
 	"net/http"
@@ -49,13 +50,23 @@ func BenchmarkSweep(b *testing.B) {
 
 // runSweep returns the time of each job.
 func runSweep(b *testing.B, q *benchQueues, program string, size int) map[string]time.Duration {
-	s := &sweep{benchQueues: q, b: b, program: program, dir: b.TempDir(), size: size, took: map[string]time.Duration{}}
+	s := newSweep(b, q, program, size)
 	q.fillDeadLetters(b, size, 16)
 	s.readQueue()
 	s.readFiles()
 	s.browse()
 	s.act()
 	return s.took
+}
+
+func newSweep(b *testing.B, q *benchQueues, program string, size int) *sweep {
+	return &sweep{benchQueues: q, b: b, program: program, dir: b.TempDir(), size: size, took: map[string]time.Duration{}}
+}
+
+// note keeps the shortest time of a job that is repeated: whatever else the machine does can only add to it.
+func (s *sweep) note(job string, start time.Time) {
+	took := time.Since(start)
+	s.took[job] = min(took, cmp.Or(s.took[job], took))
 }
 
 func (s *sweep) file(extension string) string { return filepath.Join(s.dir, "saved."+extension) }
@@ -70,7 +81,7 @@ func (s *sweep) command(job string, args ...string) {
 	if err := cmd.Run(); err != nil {
 		s.b.Fatalf("%s: %v: %s", job, err, &said)
 	}
-	s.took[job] = time.Since(start)
+	s.note(job, start)
 }
 
 func (s *sweep) readQueue() {
@@ -83,16 +94,16 @@ func (s *sweep) readQueue() {
 	read("queue-count", "query", "--count", "-q", ofOneTenant)
 	read("queue-list", "query")
 	read("queue-failures", "query", "--failures")
-	read("queue-export", "export", "--out", s.file("jsonl"))
+	read("queue-export", "export", "--overwrite", "--out", s.file("jsonl"))
 	read("queue-plan", "redrive", "--all", "--dry-run", "--journal", s.dir)
 }
 
 func (s *sweep) readFiles() {
-	s.command("write-zip", "export", s.file("jsonl"), "--out", s.file("zip"), "-q", ofOneTenant)
+	s.command("write-zip", "export", s.file("jsonl"), "--overwrite", "--out", s.file("zip"), "-q", ofOneTenant)
 	for _, format := range []string{"parquet", "pcapng", "csv"} {
-		s.command("write-"+format, "export", s.file("jsonl"), "--out", s.file(format))
+		s.command("write-"+format, "export", s.file("jsonl"), "--overwrite", "--out", s.file(format))
 	}
-	s.command("write-jsonl", "export", s.file("parquet"), "--out", s.file("again.jsonl"))
+	s.command("write-jsonl", "export", s.file("parquet"), "--overwrite", "--out", s.file("again.jsonl"))
 
 	for _, format := range []string{"jsonl", "parquet", "zip", "pcapng"} {
 		s.command("count-"+format, "query", s.file(format), "--count", "-q", ofOneTenant)
@@ -118,7 +129,7 @@ func (s *sweep) browse() {
 	for !answerHas(s.b, site+"api/status", `"state":"replayed"`) {
 		time.Sleep(10 * time.Millisecond)
 	}
-	s.took["replay"] = time.Since(start)
+	s.note("replay", start)
 
 	for _, page := range [][2]string{
 		{"list", ""}, {"filter", "?q=tenant%3Dt3"}, {"search", "?q=PCL-4711"}, {"body", "?q=%24body.price%3E100"}, {"sorted", "?sort=weight-grams"},
@@ -149,7 +160,7 @@ func (s *sweep) get(job, address string) {
 	if _, err := io.Copy(io.Discard, resp.Body); err != nil || resp.StatusCode != http.StatusOK {
 		s.b.Fatalf("%s: status %d, %v", job, resp.StatusCode, err)
 	}
-	s.took[job] = time.Since(start)
+	s.note(job, start)
 }
 
 // act leaves every queue empty.
