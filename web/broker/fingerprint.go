@@ -130,13 +130,9 @@ func (f *fingerprint) shorten(header []byte) []byte {
 // fields is the sum of the fields' hashes, which does not depend on their order; sound is false
 // when the table cannot be read to its end.
 func (f *fingerprint) fields(table []byte) (sum uint64, sound bool) {
-	s := fieldtable.View(table, fieldtable.Lenient()).Scan()
-	for at := s.Offset(); s.Skip(); at = s.Offset() {
-		if field := table[at:s.Offset()]; !f.stamped(field) {
-			sum += f.field(field)
-		}
-	}
-	return sum, s.Err() == nil
+	walk := stamps.Walk{Dialect: fieldtable.Lenient(), Omits: f.stamped}
+	_, damage := walk.Each(table, func(_ int, field []byte) { sum += f.field(field) })
+	return sum, damage == nil
 }
 
 // stamped reports whether the broker may write this header anew each time it delivers the message.
@@ -146,7 +142,7 @@ func (f *fingerprint) fields(table []byte) (sum uint64, sound bool) {
 // stamps.
 func (f *fingerprint) stamped(field []byte) bool {
 	return f.stamps.Stamped(field, f.arrived) >= stamps.Likely ||
-		f.annotations && bytes.HasPrefix(field[1:1+int(field[0])], []byte("x-opt-"))
+		f.annotations && bytes.HasPrefix(stamps.NameOf(field), []byte("x-opt-"))
 }
 
 func (f *fingerprint) body(b []byte) { _, _ = f.hash.Write(b) }

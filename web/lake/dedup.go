@@ -1,7 +1,6 @@
 package lake
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"slices"
@@ -160,37 +159,36 @@ type fingerprintParts struct {
 
 func (m fingerprintParts) sum(withTime bool) uint64 {
 	header := wire.ViewContentHeader(m.delivery.Header)
-	var b []byte
-	add := func(part []byte) { b = append(binary.AppendUvarint(b, uint64(len(part))), part...) }
+	hash := sha256.New()
+	var digits [binary.MaxVarintLen64]byte
+	add := func(part []byte) {
+		hash.Write(binary.AppendUvarint(digits[:0], uint64(len(part))))
+		hash.Write(part)
+	}
+
 	if withTime {
-		b = binary.AppendVarint(b, m.received)
+		hash.Write(binary.AppendVarint(digits[:0], m.received))
 	}
 	add(m.delivery.Exchange)
 	add(m.delivery.RoutingKey)
-	b = binary.AppendUvarint(b, m.delivery.BodySize)
+	hash.Write(binary.AppendUvarint(digits[:0], m.delivery.BodySize))
 	for _, name := range wire.PropertyNames() {
 		if p, ok := header.Property(name); ok && name != "headers" {
 			add([]byte(name))
 			add(p.Raw)
 		}
 	}
+
 	if table, ok := header.HeaderTable(); ok {
-		var fields [][]byte
-		s := fieldtable.View(table, fieldtable.Lenient()).Scan()
-		for at := s.Offset(); s.Skip(); at = s.Offset() {
-			if field := table[at:s.Offset()]; !stamps.Named(field[1 : 1+int(field[0])]) {
-				fields = append(fields, field)
-			}
+		fields, _, damage := stamps.Walk{Dialect: fieldtable.Lenient()}.Sorted(table)
+		if damage != nil {
+			fields = slices.Values([][]byte{table})
 		}
-		if s.Err() != nil {
-			fields = [][]byte{table}
-		}
-		slices.SortFunc(fields, bytes.Compare)
-		for _, field := range fields {
+		for field := range fields {
 			add(field)
 		}
 	}
 	body := sha256.Sum256(m.body)
-	sum := sha256.Sum256(append(b, body[:]...))
-	return binary.LittleEndian.Uint64(sum[:])
+	hash.Write(body[:])
+	return binary.LittleEndian.Uint64(hash.Sum(nil))
 }

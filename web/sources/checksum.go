@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // Links that users have saved from earlier releases name their message by the CRC-32C of its content header and its
@@ -43,7 +44,7 @@ func checksumsOf(m archive.Message) []string {
 		if err != nil {
 			return sums
 		}
-		if !isStamp(table[field.Offset:field.End]) {
+		if !stamps.Named(field.Name) {
 			unstamped = append(unstamped, table[field.Offset:field.End]...)
 			continue
 		}

@@ -5,7 +5,6 @@ import (
 	"encoding/base32"
 	"encoding/binary"
 	"hash"
-	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -30,7 +29,7 @@ const (
 	maxBodyParts   = 3
 	// coveredBodyBytes is the longest prefix.
 	coveredBodyBytes = 64 << 10
-	// maxSortedHeaders bounds the memory for a table of millions of fields. Further headers are hashed as they stand,
+	// maxSortedHeaders bounds the time for a table of millions of fields. Further headers are hashed as they stand,
 	// with their order and stamps.
 	maxSortedHeaders = 1 << 14
 
@@ -43,13 +42,9 @@ func bodyPrefixes() [maxBodyParts]uint64 { return [...]uint64{64, 1 << 10, cover
 type fingerprinter struct {
 	hash    hash.Hash
 	scratch [sha256.Size]byte
-	fields  [][]byte
 }
 
-func newFingerprinter() *fingerprinter {
-	const usualHeaders = 32
-	return &fingerprinter{hash: sha256.New(), fields: make([][]byte, 0, usualHeaders)}
-}
+func newFingerprinter() *fingerprinter { return &fingerprinter{hash: sha256.New()} }
 
 func fingerprintOf(m archive.Message) string { return newFingerprinter().envelope(m) + bodyParts(m) }
 
@@ -76,31 +71,14 @@ func (f *fingerprinter) envelope(m archive.Message) string {
 }
 
 func (f *fingerprinter) addHeaders(table []byte) {
-	f.fields = f.fields[:0]
-	scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan()
-	end := scan.Offset()
-	for scan.Skip() {
-		field := table[end:scan.Offset()]
-		if !isStamp(field) {
-			if len(f.fields) == maxSortedHeaders {
-				break
-			}
-			f.fields = append(f.fields, field)
-		}
-		end = scan.Offset()
-	}
-
-	slices.SortFunc(f.fields, slices.Compare)
-	for _, field := range f.fields {
+	fields, rest, damage := stamps.Walk{Dialect: fieldtable.RabbitMQ(), Most: maxSortedHeaders}.Sorted(table)
+	for field := range fields {
 		f.add(field)
 	}
-	if rest := table[min(end, len(table)):]; len(rest) > 0 || scan.Err() != nil {
+	if len(rest) > 0 || damage != nil {
 		f.add(rest)
 	}
 }
-
-// isStamp takes an encoded field, which begins with the length of its name.
-func isStamp(field []byte) bool { return stamps.Named(field[1 : 1+int(field[0])]) }
 
 // bodyParts returns the further parts.
 func bodyParts(m archive.Message) (parts string) {
@@ -151,7 +129,7 @@ func hasStamps(m archive.Message) bool {
 	table, _ := m.HeaderTable()
 	scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan()
 	for at := scan.Offset(); scan.Skip(); at = scan.Offset() {
-		if isStamp(table[at:scan.Offset()]) {
+		if stamps.Named(stamps.NameOf(table[at:])) {
 			return true
 		}
 	}

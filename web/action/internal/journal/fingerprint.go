@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -39,19 +38,15 @@ func FingerprintWithoutRoute(m archive.Message, headers ...string) Fingerprint {
 }
 
 func fingerprint(m archive.Message, exchange, key []byte, ignored []string) Fingerprint {
-	const usualBytes, usualFields = 2048, 32
-
 	sum := sha256.New()
-	text := make([]byte, 0, usualBytes) // one write costs less than many
+	var digits [binary.MaxVarintLen64]byte
 	add := func(parts ...[]byte) {
 		for _, part := range parts {
-			text = append(binary.AppendUvarint(text, uint64(len(part))), part...)
+			sum.Write(binary.AppendUvarint(digits[:0], uint64(len(part))))
+			sum.Write(part)
 		}
 	}
-	add(exchange, key, binary.AppendUvarint(nil, m.BodySize()))
-	sum.Write(binary.AppendUvarint(text, uint64(len(m.Body()))))
-	sum.Write(m.Body())
-	text = text[:0]
+	add(exchange, key, binary.AppendUvarint(nil, m.BodySize()), m.Body())
 
 	for p, err := range m.Header().All() {
 		if err != nil {
@@ -60,17 +55,18 @@ func fingerprint(m archive.Message, exchange, key []byte, ignored []string) Fing
 			add([]byte(p.Name), p.Raw)
 		}
 	}
+
 	table, ok := m.HeaderTable()
-	fields := make([][]byte, 0, usualFields)
-	for f, err := range fieldtable.View(table, fieldtable.RabbitMQ()).All() {
-		if err != nil && ok {
-			add(table)
-		} else if err == nil && !stamps.Named(f.Name) && !slices.Contains(ignored, string(f.Name)) {
-			fields = append(fields, table[f.Offset:f.End])
-		}
+	omits := func(field []byte) bool {
+		name := stamps.NameOf(field)
+		return stamps.Named(name) || slices.Contains(ignored, string(name))
 	}
-	slices.SortFunc(fields, bytes.Compare)
-	add(fields...)
-	sum.Write(text)
+	fields, _, damage := stamps.Walk{Dialect: fieldtable.RabbitMQ(), Omits: omits}.Sorted(table)
+	if ok && damage != nil {
+		add(table)
+	}
+	for field := range fields {
+		add(field)
+	}
 	return Fingerprint(sum.Sum(nil))
 }
