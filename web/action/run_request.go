@@ -76,8 +76,6 @@ type Request struct {
 	// Dialect reads the field tables for Filter and for a message's origin. Nil is lenient, the dialect of every
 	// broker that allows actions.
 	Dialect *fieldtable.Dialect
-	// NoMatchHint replaces the plan's own hints if Filter selects nothing.
-	NoMatchHint string
 	// Redact has the values that the plan must not quote when it names another site. A Desk has its own.
 	Redact *archive.Redaction
 	// ID is the action to restore, or "last".

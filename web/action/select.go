@@ -300,10 +300,6 @@ func (s *selector) noteOthers() {
 func (s *selector) hints(read source.Status) []string {
 	matches := s.selected + s.plan.Skipped.Total + s.plan.Others.Omitted
 	matched := matches+s.plan.Others.Undecided > 0
-	if !matched && s.q.NoMatchHint != "" {
-		return []string{"Nothing matches: " + s.q.NoMatchHint + "."}
-	}
-
 	isPartial := s.q.partialRead(read) != ""
 	hints := s.hinter.lines(matched, isPartial)
 	if s.batch.full() && isPartial { // the first few messages often all match a right filter
