@@ -1,9 +1,6 @@
 package main
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -254,95 +251,6 @@ func (c *sourceFlags) config() broker.Config {
 	c.Window.apply(&cfg)
 	c.connect(&cfg, c.Management)
 	return cfg
-}
-
-// Run shows what is read until a signal arrives.
-func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form urlForm) error {
-	if err := refuseSpoolVariables(std.env); err != nil {
-		return err
-	}
-	c.warnOfIgnoredSpool(std.err)
-	pickImplied := bool(form) && c.applyURLForm()
-	log := c.logger(std.err)
-	var unconnected error
-	contacted := false
-	urlInEnv := std.env.get("HEADERGLASS_AMQP") != "" && !typed(kctx, "amqp")
-	stopsAtTypo := isTerminal(std.err) && (bool(form) || c.ExitOnError)
-	complete := func(f *sourceFlags) {
-		// With --amqp alone, a source that needs the API keeps the exit code that scripts know.
-		mayWait := (f.Management.value == managementAuto || urlInEnv) && !c.ExitOnError
-		if f.DeadLetters || f.Traffic || f.copiesQueues() || slices.ContainsFunc(f.Queue, isPattern) {
-			f.Management.value = cmp.Or(f.Management.value, managementAuto)
-		}
-		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")
-		f.holdGiven = f.holdGiven || flagGiven(kctx, std.env, "hold")
-		f.stateDir = sharedStateDir(std.env)
-
-		contacted = contacted || f.Management.value == managementAuto
-		f.seekManagement = f.Management.value == "" || f.Management.value == managementAuto
-		f.Management.value, unconnected = resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
-		f.awaitsBroker = mayWait && (mayBeStarting(unconnected) || (stopsAtTypo && isTypo(unconnected)))
-		if unconnected != nil {
-			unconnected = f.checkPort(ctx, unconnected)
-			if !stopsAtTypo || !isTypo(unconnected) {
-				c.reportUnconnected(std.err, unconnected)
-			}
-		}
-	}
-	complete(&c.sourceFlags)
-	if form && unconnected == nil {
-		c.findStream(ctx)
-	}
-	// The sources of a configuration file may be at other brokers than that of the flags. An explorer started with
-	// --amqp alone does not show its users the names of other queues.
-	listsOnceFound := c.seekManagement && (contacted || (urlInEnv && c.Config == ""))
-	if errors.Is(unconnected, errManagementPort) || (stopsAtTypo && c.ExitOnError && isTypo(unconnected)) {
-		return unconnected
-	}
-	list, err := c.all(kctx, std.env, complete)
-	if err != nil {
-		return err
-	}
-	for _, spec := range list {
-		if !isSearch(spec) {
-			spec.Broker.ExitOnError = c.ExitOnError
-		} else if c.ExitOnError {
-			return usageError{"--exit-on-error works only with named sources, not with " + spec.Search.What}
-		}
-	}
-	x := exploration{specs: list, pick: c.Pick, holdGiven: c.holdGiven, deadLetters: c.DeadLetters}
-	x.enabling = c.serveAdvice()
-	if err := c.allow(&x, &c.explorerFlags, std.env); err != nil {
-		return err
-	}
-	if c.Management.value != "" || c.Pick || listsOnceFound {
-		x.listed = new(c.config())
-		x.everyVHost = pickImplied && !x.listed.NamesVHost()
-	}
-	if pickImplied && c.named() {
-		x.primary = len(list) == 1 && !isSearch(list[0])
-
-		// A risk that was accepted for the named queue is not accepted for every queue that gets a click.
-		x.listed.Accept = nil
-		x.listed.AcceptRedeliveryCount = false
-	}
-	if stopsAtTypo && (unconnected == nil || isTypo(unconnected)) {
-		recheck := x.typoCheck()
-		typo := unconnected
-		if typo == nil {
-			typo = recheck(ctx)
-		}
-		if typo != nil && c.ExitOnError {
-			return typo
-		}
-		if typo != nil {
-			x.typo = &typoWaiter{stderr: std.err, typo: typo, recheck: recheck}
-		}
-	}
-	if len(list) == 0 && !contacted && x.typo == nil {
-		defer c.checkLogin(ctx, std.err, x)()
-	}
-	return c.explore(ctx, std, x)
 }
 
 // all are the sources that the flags and the file name.
