@@ -30,9 +30,7 @@ import (
 type fixture struct {
 	name string
 	page Page
-	// failed draws ErrorPage.
-	failed bool
-	draw   func(Page) templ.Component // nil = Document, or ErrorPage
+	draw func(Page) templ.Component // nil = Document, or ErrorPage
 }
 
 func fixtures(t testing.TB, assets *static.Assets) []fixture {
@@ -367,25 +365,14 @@ func fixtures(t testing.TB, assets *static.Assets) []fixture {
 	p.Bar.Error = &query.Error{Offset: 10, End: 13, Msg: "expected a number, a text in single quotes or a header name"}
 	add("badfilter", p)
 	p = base(address.State{})
-	p.List = listing.List{Rows: rows(60), Older: "12280", Total: 12340, Last: "12340"}
-	p.Problem = &kit.Problem{
-		Status: 410,
-		Title:  "Evicted",
-		Msg:    "Message 17 was kept once and has made way for newer ones.",
-		Hint:   "Raise --memory to keep more; 12,340 messages since 11:03 fit into 256 MiB.",
-		Action: "Newest messages",
-		URL:    "/",
-	}
-	add("evicted", p)
-	p = base(address.State{})
-	p.Problem = &kit.Problem{
+	problem := &kit.Problem{
 		Status: 404,
 		Title:  "No such page",
 		Msg:    "There is nothing at this address.",
 		Action: "To the messages",
 		URL:    "/",
 	}
-	all = append(all, fixture{name: "error", page: p, failed: true})
+	all = append(all, fixture{name: "error", page: p, draw: func(p Page) templ.Component { return ErrorPage(p.Frame, problem) }})
 	all = append(all, kindsFixture(base(address.State{}).Frame))
 	return all
 }

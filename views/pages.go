@@ -12,7 +12,6 @@ package views
 
 import (
 	"github.com/headerglass/headerglass/views/failures"
-	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/opened"
 )
@@ -23,9 +22,6 @@ type Page struct {
 	listing.Page
 	// Opened is the opened message; nil when none is open.
 	Opened *opened.Opened
-	// Problem stands where the opened message would: evicted, not there yet. Nil when there is
-	// none.
-	Problem *kit.Problem
 	// Cause is set if the list is of one cause.
 	Cause *failures.CausePage
 }

@@ -215,7 +215,7 @@ func Document(p Page) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = InspectorPane(p.Links, p.Opened, p.Problem).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = InspectorPane(p.Links, p.Opened, nil).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -289,7 +289,7 @@ func viewOf(p Page) string {
 	switch {
 	case p.Opened != nil && p.Links.State.Full:
 		return "full"
-	case p.Opened != nil || p.Problem != nil:
+	case p.Opened != nil:
 		return "message"
 	default:
 		return "list"

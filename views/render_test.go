@@ -34,9 +34,6 @@ func fixturePage(f fixture) templ.Component {
 	if f.draw != nil {
 		return f.draw(f.page)
 	}
-	if f.failed {
-		return ErrorPage(f.page.Frame, f.page.Problem)
-	}
 	return Document(f.page)
 }
 
@@ -155,7 +152,7 @@ func TestHostileTextIsInertAndExact(t *testing.T) {
 		strings.Count(html, want) != 3 {
 		t.Error("what a capture holds is not exact and inert")
 	}
-	problem := &kit.Problem{Title: hostile, Msg: hostile, Hint: hostile, Code: hostile}
+	problem := &kit.Problem{Title: hostile, Msg: hostile, Hint: hostile, Action: hostile, URL: "/"}
 	if html := viewtest.Render(t, ErrorPage(p.Frame, problem)); strings.Contains(html, "<script>") ||
 		strings.Count(html, want) < 4 {
 		t.Error("a problem's text is not exact and inert")
@@ -212,10 +209,10 @@ func TestFirstViewIsLight(t *testing.T) {
 			withoutImports += len(linked.Gzip)
 		}
 		t.Logf("%s: %s, everything %d bytes compressed, %d without imports", f.name, parts, sum, withoutImports)
-		if withoutImports > 61_500 {
+		if withoutImports > 48_500 {
 			t.Errorf("%s: the page and the files that it links weigh %d bytes", f.name, withoutImports)
 		}
-		if sum > 91_000 {
+		if sum > 77_500 {
 			t.Errorf("%s: the first view weighs %d bytes", f.name, sum)
 		}
 	}

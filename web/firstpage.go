@@ -65,9 +65,6 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 		return links.Queues()
 	case s.cfg.FirstMessages != "" && req.Source == "":
 		return links.OfSource(s.cfg.FirstMessages)
-	case s.cfg.FirstFailures != "" && req.Source == "":
-		links.Source = s.cfg.FirstFailures
-		return links.Failures()
 	case s.cfg.OfDeadLetters && req.Source == "", readsFailures(req.View):
 		return links.Failures()
 	}

@@ -231,6 +231,6 @@ func (s *Server) links(req *params.Request) address.Links {
 	return address.Links{
 		Base: s.base, Source: req.Source, State: state, Scope: req.Scope, Labels: visibleLabels(s.sources.Labels()),
 		PlaceOf: s.sources.LinkedPlace, Shown: shown,
-		HomeRedirects: s.cfg.FirstMessages != "" || s.cfg.FirstFailures != "" || s.cfg.OfDeadLetters,
+		HomeRedirects: s.cfg.FirstMessages != "" || s.cfg.OfDeadLetters,
 	}
 }

@@ -68,10 +68,6 @@ type PickRules struct {
 	Replaces string
 	// Searched names the sources that were read once for a search. They are among those that are open.
 	Searched []string
-	// Counted: queues that count deliveries may be looked into. Remedy ends the sentence that says
-	// so where they may not.
-	Counted bool
-	Remedy  string
 }
 
 // maxQueueName is the longest name, in bytes: a short string.
@@ -112,8 +108,8 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if s.cfg.Pick != nil {
 		rules := s.cfg.Pick.Rules()
 		p.Pick = &queues.Pick{
-			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
-			Remedy: rules.Remedy, Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(), Follows: rules.Follows,
+			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most,
+			Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(), Follows: rules.Follows,
 			WhileShown: rules.WhileShown, Then: pageOfSource(r.FormValue("then")),
 		}
 		if isSearch(p.Pick.Then) {

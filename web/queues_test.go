@@ -147,9 +147,7 @@ func TestQueuesAreListed(t *testing.T) {
 
 // TestLookSaysWhatItDoes: the sentences about a queue stand on the page before anything is opened.
 func TestLookSaysWhatItDoes(t *testing.T) {
-	rules := PickRules{Window: 500, Hold: 90 * time.Second, Most: 4, Remedy: "; ask for it"}
-	counted := rules
-	counted.Counted = true
+	rules := PickRules{Window: 500, Hold: 90 * time.Second, Most: 4}
 	full := rules
 	full.Most = 0
 	const button = ">Open queue</button>"
@@ -160,8 +158,7 @@ func TestLookSaysWhatItDoes(t *testing.T) {
 		may         bool
 	}{
 		{"classic", "orders", rules, []string{"Up to 500 messages are held", "after 90 seconds"}, true},
-		{"counts, not allowed", "orders.dlq", rules, []string{"delivery limit of 7", "is not allowed; ask for it."}, false},
-		{"counts, allowed", "orders.dlq", counted, []string{"delivery limit of 7", "Reading stops at half"}, true},
+		{"counts, not allowed", "orders.dlq", rules, []string{"delivery limit of 7", "is not allowed."}, false},
 		{"stream", "<b>", rules, []string{"Reading a stream removes nothing", `value="next"`}, true},
 		{"too many", "orders", full, []string{"which is the limit"}, false},
 	} {

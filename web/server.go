@@ -59,9 +59,7 @@ type Config struct {
 	BrokerHost string
 	// Reach is set if Queues is. Without it, a link cannot offer to open its queue.
 	Reach *Reach
-	// FirstFailures names a source whose failures a browser is shown first. Empty: the sources decide.
-	FirstFailures string
-	// FirstMessages likewise names a source whose list is shown first.
+	// FirstMessages names a source whose list a browser is shown first. Empty: the sources decide.
 	FirstMessages string
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.
 	Notes func() []string

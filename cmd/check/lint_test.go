@@ -1,6 +1,22 @@
 package main
 
-import "testing"
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// A new file with the name of a deleted one would escape the linters.
+func TestOlderFilesExist(t *testing.T) {
+	for line := range strings.Lines(olderFiles) {
+		if file := strings.TrimSpace(line); !strings.HasPrefix(file, "#") {
+			if _, err := os.Stat(filepath.Join("..", "..", file)); err != nil {
+				t.Errorf("older.txt lists %s, which is gone: remove that line", file)
+			}
+		}
+	}
+}
 
 func TestEachCheckoutHasItsOwnLintCache(t *testing.T) {
 	for _, variable := range []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"} {

@@ -38,9 +38,6 @@ type Options struct {
 	Failure *query.Failure
 	// Document has the fields of a JSON body, which get tools.
 	Document query.BodyDocument
-	// BodyFields and MoreBodyFields are not rendered; see Document.
-	BodyFields     []query.BodyField
-	MoreBodyFields bool
 	// Wrapper is the firehose's message that contained this one; nil = it was not traced.
 	Wrapper *Wrapper
 	// Violations are what is not as agreed in the headers; nil: nothing, or nothing was agreed.
@@ -97,10 +94,7 @@ type Opened struct {
 	// Readings is how clients read the properties and the table; only worked out on its tab.
 	Readings []fieldtable.Reading
 	Failure  *query.Failure // as in Options
-	// BodyFields, MoreBodyFields and Wrapper are as in Options.
-	BodyFields     []query.BodyField
-	MoreBodyFields bool
-	Wrapper        *Wrapper
+	Wrapper  *Wrapper       // as in Options
 	// Deaths is the x-death header; nil = there is none.
 	Deaths *Deaths
 	// Converted is what is known of another protocol that the message comes from; nil = nothing.
@@ -168,7 +162,7 @@ func Build(m facts.Message, o Options) Opened {
 	o.Now = o.Now.In(o.Links.State.Location()) // notes write times in the zone of Now
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, siblings: o.Siblings, Pasted: o.Pasted,
-		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
+		Violations: o.Violations, Failure: o.Failure, Wrapper: o.Wrapper,
 		document: o.Document, bodyHint: o.BodyHint, exportsWhole: o.ExportsWhole, noOlderAlike: o.NoOlderAlike, noNewerAlike: o.NoNewerAlike,
 	}
 	if size := len(m.ContentHeader) + wire.FrameOverhead; o.FrameMax > 0 && size > o.FrameMax {

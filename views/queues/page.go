@@ -62,14 +62,10 @@ type Pick struct {
 	WhileShown bool
 	// Follows is set if messages are requeued at once instead of held.
 	Follows bool
-	// Counted: queues that count deliveries may be looked into.
-	Counted bool
 	Most    int      // that may be open
 	Opened  []string // sources that are
 	// Replaces is the source that is closed when another is opened; "": none.
 	Replaces string
-	// Remedy ends the sentence on queues that count deliveries where they may not.
-	Remedy string
 	// Then is the page to show of the queue that is opened, below its source's URL; "": its first page.
 	Then string
 }
@@ -199,8 +195,8 @@ func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 	case checked.Confirmable():
 	case checked.Verdict != "":
 		return checked.Refusal
-	case q.Counts() && q.Type != "stream" && !p.Counted:
-		return "Reading a queue with a delivery limit is not allowed" + p.Remedy + "."
+	case q.Counts() && q.Type != "stream":
+		return "Reading a queue with a delivery limit is not allowed."
 	}
 	return ""
 }

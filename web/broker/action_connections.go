@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"crypto/tls"
 	"io"
 	"sync"
 	"time"
@@ -68,7 +67,6 @@ func (l *routerLink) Close() error {
 // linkKey is equal for routers that reach the same virtual host as the same user.
 type linkKey struct {
 	url, vhost, user, certificate, management string
-	tls                                       *tls.Config
 	tokens                                    any
 }
 
@@ -77,7 +75,7 @@ type linkKey struct {
 func (r *Router) ShareConnections(pool map[any]io.Closer) {
 	key := linkKey{
 		url: r.cfg.URL, vhost: r.dialer.VHost(), user: r.dialer.User(), certificate: r.cfg.CertFile,
-		management: r.cfg.ManagementURL, tls: r.cfg.TLS, tokens: r.cfg.Tokens,
+		management: r.cfg.ManagementURL, tokens: r.cfg.Tokens,
 	}
 	if link, found := pool[key].(*routerLink); found {
 		r.Close()

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"crypto/tls"
 	"log/slog"
 	"time"
 
@@ -43,14 +42,7 @@ type Config struct {
 	// Tokens, if set, gives OAuth 2 tokens that take the place of the password, also at the management API unless
 	// its URL has a login.
 	Tokens *Tokens
-	// SASL is a mechanism: "scram-sha-256", "scram-sha-1", "plain", "amqplain", "cram-md5", "anonymous" or
-	// "external". Empty: external with a client certificate and no user name, else the first of the
-	// others that the broker offers, anonymous without a user name only.
-	SASL string
 
-	// TLS is the base of the TLS configuration of amqps; nil: the system's roots and TLS 1.2 or
-	// newer.
-	TLS *tls.Config
 	// CAFile, CertFile and KeyFile are PEM files, read at every dial so that renewed certificates
 	// are picked up. An https ManagementURL uses them too.
 	CAFile, CertFile, KeyFile string

@@ -26,8 +26,8 @@ func newDialer(cfg Config) (*dial.Dialer, error) {
 // connection returns the part of cfg that says where to connect and as whom.
 func (cfg *Config) connection() (dial.Config, error) {
 	c := dial.Config{
-		URL: cfg.URL, VHost: cfg.VHost, Username: cfg.Username, Password: cfg.Password, ManagementURL: cfg.ManagementURL, SASL: cfg.SASL,
-		TLS: cfg.TLS, CAFile: cfg.CAFile, CertFile: cfg.CertFile, KeyFile: cfg.KeyFile, ServerName: cfg.ServerName,
+		URL: cfg.URL, VHost: cfg.VHost, Username: cfg.Username, Password: cfg.Password, ManagementURL: cfg.ManagementURL,
+		CAFile: cfg.CAFile, CertFile: cfg.CertFile, KeyFile: cfg.KeyFile, ServerName: cfg.ServerName,
 		Name: cfg.Name, Version: cfg.Version, Heartbeat: cfg.Heartbeat, DialTimeout: cfg.DialTimeout, Logger: cfg.Logger,
 		SeekManagement: cfg.SeekManagement,
 		Remedies:       dial.Remedies{CAFile: cfg.Remedies.CAFile, ServerName: cfg.Remedies.ServerName, NameAPI: cfg.Remedies.NameAPI},

@@ -2,7 +2,6 @@ package broker
 
 import (
 	"cmp"
-	"crypto/tls"
 	"sync"
 	"time"
 
@@ -24,10 +23,9 @@ type Hosts struct {
 }
 
 type hostKey struct {
-	url, vhost, user, password, sasl, ca, certificate, serverName, management string
+	url, vhost, user, password, ca, certificate, serverName, management string
 
 	seeks  bool
-	tls    *tls.Config
 	tokens *Tokens
 }
 
@@ -59,8 +57,8 @@ func hostOf(cfg Config) (*host, error) {
 	}
 	all := cmp.Or(cfg.Hosts, &Hosts{})
 	key := hostKey{
-		url: cfg.URL, vhost: d.VHost(), user: cfg.Username, password: cfg.Password, sasl: cfg.SASL,
-		ca: cfg.CAFile, certificate: cfg.CertFile, serverName: cfg.ServerName, tls: cfg.TLS, tokens: cfg.Tokens,
+		url: cfg.URL, vhost: d.VHost(), user: cfg.Username, password: cfg.Password,
+		ca: cfg.CAFile, certificate: cfg.CertFile, serverName: cfg.ServerName, tokens: cfg.Tokens,
 		management: cfg.ManagementURL, seeks: cfg.SeekManagement,
 	}
 

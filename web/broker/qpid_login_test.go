@@ -35,7 +35,10 @@ func TestQpidLogin(t *testing.T) {
 			if tc.port == rabbittest.QpidAnonymous {
 				url = strings.Replace(url, "guest:guest@", "", 1)
 			}
-			r := run(t, Config{URL: url, SASL: tc.sasl, Queue: "q"})
+			if tc.sasl != "" {
+				url += "?auth_mechanism=" + tc.sasl
+			}
+			r := run(t, Config{URL: url, Queue: "q"})
 			r.untilStored(t, 3)
 		})
 	}
@@ -87,9 +90,8 @@ func TestQpidErrorsInWords(t *testing.T) {
 			Queue:    "q",
 		}, KindLogin, `refused the login of user "guest"`},
 		{"password, PLAIN", Config{
-			URL:      c.url(),
+			URL:      c.url() + "?auth_mechanism=plain",
 			Password: secret,
-			SASL:     "plain",
 			Queue:    "q",
 		}, KindLogin, `wrong user name or password (530)`},
 		{"password, CRAM-MD5", Config{
@@ -104,8 +106,7 @@ func TestQpidErrorsInWords(t *testing.T) {
 			Queue:    "q",
 		}, KindLogin, `refused the login of user "nobody"`},
 		{"no mechanism fits", Config{
-			URL:   at(rabbittest.QpidCRAM),
-			SASL:  "plain",
+			URL:   at(rabbittest.QpidCRAM) + "?auth_mechanism=plain",
 			Queue: "q",
 		}, KindLogin, `offers the login mechanisms CRAM-MD5, and none of them fits: tried PLAIN`},
 		{"vhost", Config{

@@ -47,13 +47,12 @@ type Config struct {
 	// source=NAME/date=YYYY-MM-DD/hour=HH below it, by the time of receipt in UTC.
 	Dir      string
 	Archive  *archive.Archive
-	Dialect  *fieldtable.Dialect // nil: SourceDialect, or lenient
-	MaxBytes int64               // 0: DefaultMaxBytes
-	MaxAge   time.Duration       // 0: DefaultMaxAge
-	Logger   *slog.Logger        // nil: none
+	MaxBytes int64         // 0: DefaultMaxBytes
+	MaxAge   time.Duration // 0: DefaultMaxAge
+	Logger   *slog.Logger  // nil: none
 	// Create creates a file that is to be written. Nil: os.OpenFile.
 	Create func(name string) (File, error)
-	// SourceDialect returns the dialect of the source, which is used if Dialect is nil. It is called
+	// SourceDialect returns the dialect of the source; nil: lenient. It is called
 	// for every message, because it may change once the broker has said which product it is.
 	SourceDialect func() *fieldtable.Dialect
 	// HistoryID identifies the history behind Archive, in every run; empty: there is none. With it,
@@ -324,7 +323,7 @@ func (k *Keeper) one(m archive.Message, status source.Status) error {
 			return err
 		}
 	}
-	if k.cfg.Dialect == nil && k.cfg.SourceDialect != nil {
+	if k.cfg.SourceDialect != nil {
 		k.open.w.SetDialect(k.cfg.SourceDialect())
 	}
 	k.open.rows++
@@ -342,7 +341,7 @@ func (k *Keeper) begin(m archive.Message, hour string) error {
 		return err
 	}
 	u.out = bufio.NewWriterSize(fileCounter{u}, 256<<10)
-	if u.w, err = NewWriter(u.out, k.cfg.Dialect, "headerglass: "+k.cfg.Archive.Origin().Source); err != nil {
+	if u.w, err = NewWriter(u.out, nil, "headerglass: "+k.cfg.Archive.Origin().Source); err != nil {
 		_ = u.f.Close()
 		_ = os.Remove(u.name)
 		return err

@@ -408,6 +408,12 @@ func (n *Node) VHost(tb testing.TB) string {
 		}
 		return '-'
 	}, tb.Name())
+	return n.NamedVHost(tb, name)
+}
+
+// NamedVHost is VHost with a name that no other test may use meanwhile.
+func (n *Node) NamedVHost(tb testing.TB, name string) string {
+	tb.Helper()
 	n.Do(tb, http.MethodPut, "vhosts/"+name, struct{}{})
 	n.Do(tb, http.MethodPut, "permissions/"+name+"/"+Username, map[string]string{
 		"configure": ".*",

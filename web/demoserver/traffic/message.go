@@ -16,16 +16,14 @@ type message struct {
 	exchange, routingKey         string
 	contentType, contentEncoding string
 	// the field table with its length; nil: no headers property
-	headers                        []byte
-	deliveryMode, priority         uint8
-	hasPriority                    bool
-	correlationID, replyTo         string
-	expiration, messageID          string
-	timestamp                      int64
-	kind, userID, appID, clusterID string
-	body                           []byte
-	// raw replaces the content header.
-	raw []byte
+	headers                []byte
+	deliveryMode, priority uint8
+	hasPriority            bool
+	correlationID, replyTo string
+	expiration, messageID  string
+	timestamp              int64
+	kind, userID, appID    string
+	body                   []byte
 }
 
 func (m message) encode(redelivered bool) demoserver.Message {
@@ -33,11 +31,7 @@ func (m message) encode(redelivered bool) demoserver.Message {
 		Exchange:    m.exchange,
 		RoutingKey:  m.routingKey,
 		Redelivered: redelivered,
-		Header:      m.raw,
 		Body:        m.body,
-	}
-	if e.Header != nil {
-		return e
 	}
 	var props []wire.Property
 	add := func(name string, raw []byte) { props = append(props, wire.Property{Name: name, Raw: raw}) }
@@ -67,7 +61,6 @@ func (m message) encode(redelivered bool) demoserver.Message {
 	text("type", m.kind)
 	text("user_id", m.userID)
 	text("app_id", m.appID)
-	text("cluster_id", m.clusterID)
 	e.Header = wire.AppendContentHeaderPayload(nil, uint64(len(m.body)), props...)
 	return e
 }

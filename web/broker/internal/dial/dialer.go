@@ -3,7 +3,6 @@ package dial
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"log/slog"
 	"net"
@@ -35,9 +34,7 @@ type Config struct {
 	// Reread, if set, returns the Config with the current credentials.
 	Reread func() (Config, error)
 	Tokens *Tokens // nil: a password is used
-	SASL   string
 
-	TLS                       *tls.Config
 	CAFile, CertFile, KeyFile string
 	ServerName                string
 
@@ -69,7 +66,6 @@ type Dialer struct {
 	serverName         string // that the certificate must have; empty: the node's host
 	heartbeat          time.Duration
 	dialTimeout        time.Duration
-	base               *tls.Config
 	unnamed            bool // server_name_indication=disable: no name is sent, and none is verified
 
 	secrets []string // every form of the passwords in cfg
@@ -118,7 +114,6 @@ func New(cfg Config) (*Dialer, error) {
 		serverName:  cmp.Or(cfg.ServerName, uri.ServerName),
 		heartbeat:   cfg.Heartbeat,
 		dialTimeout: cfg.DialTimeout,
-		base:        cfg.TLS,
 		cfg:         cfg,
 	}
 	if cfg.ServerName == "" && uri.ServerName == "disable" {
@@ -157,7 +152,7 @@ func New(cfg Config) (*Dialer, error) {
 	if d.dialTimeout <= 0 {
 		d.dialTimeout = DefaultTimeout
 	}
-	asked := strings.FieldsFunc(cmp.Or(cfg.SASL, strings.Join(uri.AuthMechanism, ",")), func(c rune) bool { return c == ',' })
+	asked := strings.FieldsFunc(strings.Join(uri.AuthMechanism, ","), func(c rune) bool { return c == ',' })
 	if cfg.Tokens != nil {
 		d.username, d.password = cmp.Or(cfg.Username, cfg.Tokens.ClientID), ""
 		if len(asked) == 0 {
@@ -172,7 +167,7 @@ func New(cfg Config) (*Dialer, error) {
 		return nil, errors.New("a client certificate needs both its certificate file and its key file")
 	}
 	encrypts := d.secure || strings.HasPrefix(strings.ToLower(spelled.URL(cfg.ManagementURL)), "https:")
-	if !encrypts && (cfg.TLS != nil || cfg.CAFile != "" || cfg.CertFile != "" || cfg.ServerName != "") {
+	if !encrypts && (cfg.CAFile != "" || cfg.CertFile != "" || cfg.ServerName != "") {
 		return nil, errors.New("TLS settings are given but the URL is amqp://: use amqps://, or an https management URL")
 	}
 	if encrypts {

@@ -31,9 +31,6 @@ func (d *Dialer) tlsConfig() (*tls.Config, error) {
 // on.
 func (d *Dialer) tlsFiles() (*tls.Config, error) {
 	t := &tls.Config{MinVersion: tls.VersionTLS12}
-	if d.base != nil {
-		t = d.base.Clone()
-	}
 	if d.caFile != "" {
 		pem, err := spelled.ReadPEM(d.caFile)
 		if err != nil {

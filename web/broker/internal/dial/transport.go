@@ -36,7 +36,7 @@ type connectionPool struct {
 // RoundTrip implements http.RoundTripper.
 func (m *managementTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	d := m.dialer
-	hasTLSSettings := d.base != nil || d.caFile != "" || d.certFile != "" || d.serverName != "" || d.unnamed
+	hasTLSSettings := d.caFile != "" || d.certFile != "" || d.serverName != "" || d.unnamed
 	needsOwnTLS := hasTLSSettings && r.URL.Scheme == "https"
 	if !needsOwnTLS && !d.hasProxy(r.URL) {
 		return http.DefaultTransport.RoundTrip(r) // short-lived clients share its connections
