@@ -49,7 +49,9 @@ func TestNodeGuides(t *testing.T) {
 
 	for _, name := range guideNames() {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+			if !*updateManual { // the pictures share the name of their virtual host
+				t.Parallel()
+			}
 			r := &guideReader{publishing: startShop(t), t: t}
 			defer r.stopExplorer()
 
@@ -67,6 +69,9 @@ func TestNodeGuides(t *testing.T) {
 			r.stopExplorer()
 			r.untilWaiting(t, "orders.dlq", shopTimeouts+shopBadCasts)
 		})
+	}
+	if *updateManual {
+		t.Run("result", takeResultPicture)
 	}
 }
 
@@ -226,6 +231,9 @@ func TestManual_IsShortAndHasFourParts(t *testing.T) {
 	if n := words(append(guideNames(), manual.Index, "getting-started")); n > 6_000 {
 		t.Errorf("Start and Guides have %d words, want at most 6,000", n)
 	}
+	if n := words(manual.Names()); n > 46_000 {
+		t.Errorf("the manual has %d words, want at most 46,000", n)
+	}
 
 	for _, part := range []string{"start", "guides", "reference", "internals"} {
 		if !strings.Contains(read(t, repository+"/README.md"), "(static/manual/index.md#"+part+")") {
@@ -251,7 +259,12 @@ const (
 // startShop builds the broker of the guides: orders has a consumer, emails lacks one, billing has a binding that matches
 // nothing, and orders.dlq has a steady cause and a new one. The consumer rejects the orders with these correlation ids.
 func startShop(t *testing.T, rejected ...string) *publishing {
-	p := startPublishing(t)
+	node := sharedNode.Node(t)
+	vhost := node.VHost
+	if *updateManual {
+		vhost = func(tb testing.TB) string { return node.NamedVHost(tb, "shop") }
+	}
+	p := startPublishingIn(t, node, vhost(t))
 	_, err := p.ch.QueueDelete("q", false, false, false)
 	noError(t, err)
 
@@ -353,7 +366,6 @@ func takeGuidePicture(t *testing.T, name, site string) {
 		user.click("ClassCastException")
 		user.reads("#cause .lead", "retries")
 	case "redrive":
-		t.Run("result", takeResultPicture)
 		user.reads("#cause-list", "was int32")
 		user.click("ClassCastException")
 		user.click("Redrive them as int32…")

@@ -37,7 +37,7 @@ func read(t *testing.T, name string) string {
 // documents returns the paths of the manual's pages, the READMEs and CONTRIBUTING.md.
 func documents() []string {
 	paths := []string{contributing}
-	for _, dir := range []string{".", "web", "web/broker", "fieldtable", "fieldtable/query", "static"} {
+	for _, dir := range []string{".", "web", "web/action", "web/broker", "fieldtable", "fieldtable/query", "static"} {
 		paths = append(paths, filepath.Join(repository, dir, "README.md"))
 	}
 	for _, name := range manual.Names() {
@@ -120,7 +120,7 @@ func TestManual_EveryPathForMaintainersExists(t *testing.T) {
 	sourceFile := `[\w./-]+\.(?:go|templ|js|css|md|txt|mod|yaml|yml)`
 	quotedPath := regexp.MustCompile("`(" + inDirectory + "|" + sourceFile + ")`")
 
-	for _, page := range []string{manualDir + "/architecture.md", manualDir + "/development.md", contributing} {
+	for _, page := range []string{manualDir + "/architecture.md", manualDir + "/development.md", contributing, repository + "/static/README.md"} {
 		paths := quotedPath.FindAllStringSubmatch(read(t, page), -1)
 		if len(paths) < 5 {
 			t.Errorf("%s: only %d paths were found", page, len(paths))
@@ -150,10 +150,8 @@ func TestManual_EveryPageAndPackageIsListed(t *testing.T) {
 	}
 	for _, path := range strings.Fields(string(packages)) {
 		dir := strings.TrimPrefix(path, "github.com/headerglass/headerglass/")
-		page := manualDir + "/architecture.md"
-		if strings.HasPrefix(dir, "web") {
-			page = repository + "/web/README.md"
-		}
+		top, _, _ := strings.Cut(dir, "/")
+		page := repository + "/" + top + "/README.md"
 		if !strings.Contains(read(t, page), "| `"+dir+"` |") {
 			t.Errorf("%s does not list %s", page, dir)
 		}

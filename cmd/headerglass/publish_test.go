@@ -41,7 +41,12 @@ func startPublishingWith(t *testing.T, o rabbittest.Options) *publishing {
 
 func startPublishingOn(t *testing.T, n *rabbittest.Node) *publishing {
 	t.Helper()
-	p := &publishing{url: n.URL(n.VHost(t)), management: n.ManagementURL(), dir: t.TempDir(), freeRequeue: n.AtLeast(4, 3)}
+	return startPublishingIn(t, n, n.VHost(t))
+}
+
+func startPublishingIn(t *testing.T, n *rabbittest.Node, vhost string) *publishing {
+	t.Helper()
+	p := &publishing{url: n.URL(vhost), management: n.ManagementURL(), dir: t.TempDir(), freeRequeue: n.AtLeast(4, 3)}
 	conn, err := amqp.Dial(p.url)
 	if err != nil {
 		t.Fatal(err)

@@ -264,9 +264,13 @@ const filtering = [
     },
   },
   {
-    name: "shared value", selector: "table.shared a", changes: ["filter"], context: (link) => link.title,
-    does: "the cause's messages with that value, at least as many as it says",
-    holds: (_, now, { context }) => now.page === "cause" && now.filter && now.total >= numberIn(context),
+    name: "shared value", selector: "table.shared a", changes: ["filter"],
+    context: (link) => link.closest("tr").querySelector(".of-these").title.split(" of ").map(numberIn),
+    does: "the cause's messages with that value, at least as many as it says, and none of the others",
+    holds: async (_, now, { context: [count, whole] }) => {
+      const others = await countOf({ cause: parameter("cause") }) - await countOf({ cause: parameter("cause"), q: now.filter });
+      return now.page === "cause" && now.filter && now.total >= count && (count === whole || others > 0);
+    },
   },
   {
     name: "queue of a cause", selector: "#cause-queues a", changes: ["filter"],
