@@ -30,8 +30,10 @@ func BenchmarkAgainst(b *testing.B) {
 	b.Run("history", func(b *testing.B) { reportRatios(b, askHistory(b, then), askHistory(b, now)) })
 	b.Run("sweep", func(b *testing.B) {
 		const size = 30_000
-		q := startBenchQueues(b, rabbittest.Options{})
-		both := []*sweep{newSweep(b, q, then, size), newSweep(b, q, now, size)}
+		var both []*sweep
+		for _, program := range []string{then, now} { // one's acks would make a queue of the other seem to be in use
+			both = append(both, newSweep(b, startBenchQueues(b, rabbittest.Options{}), program, size))
+		}
 		sweepInTurns(both)
 		reportRatios(b, both[0].took, both[1].took)
 	})

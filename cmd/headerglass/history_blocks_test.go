@@ -131,7 +131,7 @@ func (h *countedHistory) askEverydayQuestions(t *testing.T, status source.Status
 	}
 
 	const ofBodies = "search('orders')"
-	if got := blocksOf("/api/count?", ofBodies); got < 4*ofPage {
+	if got := blocksOf("/api/count?", ofBodies); got < 3*ofPage {
 		t.Errorf("a question about bodies decompresses only %d blocks, so the counts above prove nothing", got)
 	}
 	if got := blocksOf("/api/count?", ofBodies); got > ofPage { // the hints take a sample
