@@ -75,7 +75,8 @@ func (p folderParser) readHeader(d *folder) (*exportLine, error) {
 	agrees, errTable := p.repeatsTable(d, header)
 
 	readable, ok := p.decodeBytes(text, e)
-	if e.ContentHeader = header; ok && agrees && utf8.Valid(text) && p.repeats(readable, e) {
+	e.ContentHeader = header
+	if ok && agrees && utf8.Valid(text) && p.repeats(readable, e) {
 		return e, nil
 	}
 
@@ -83,7 +84,8 @@ func (p folderParser) readHeader(d *folder) (*exportLine, error) {
 	if err := decodeJSON(text, e); err != nil {
 		return nil, &Error{Entry: d.message.name, Err: err}
 	}
-	if e.ContentHeader = header; agrees || e.Headers == nil {
+	e.ContentHeader = header
+	if agrees || e.Headers == nil {
 		return e, nil
 	}
 	if errTable != nil {
