@@ -160,7 +160,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/sources/internal/explain":  {"fieldtable", "web/sources/internal/contrast", "web/internal/stamps"},
 		"web/internal/durable":          {},
 		"web/internal/headeredit":       {"fieldtable"},
-		"web/internal/stamps":           {"fieldtable/source"},
+		"web/internal/stamps":           {"fieldtable"},
 		"web/internal/preview":          {"fieldtable", "fieldtable/printable", "views/kit", "views/listwidth", "web/internal/stamps"},
 		"web/internal/unacked":          {},
 		"web/internal/readcost":         {"fieldtable/source"},

@@ -30,7 +30,7 @@ import (
 type fixture struct {
 	name string
 	page Page
-	draw func(Page) templ.Component // nil = Document, or ErrorPage
+	draw func(Page) templ.Component // nil = Document
 }
 
 func fixtures(t testing.TB, assets *static.Assets) []fixture {

@@ -256,7 +256,7 @@ func TestMessageStaysOpen(t *testing.T) {
 	b.click("#tree tr[data-path='retries'] .col")
 	b.waitAcross(`location.pathname === "/m/12338" && new URL(location).searchParams.get("cols") === "retries" && ` + ready)
 
-	for _, page := range []string{"/evicted", "/diff", "/inspect", "/error"} {
+	for _, page := range []string{"/diff", "/inspect", "/error"} {
 		b.do(chromedp.Navigate(server.URL+page), chromedp.WaitReady("#announce"))
 		b.wait(`document.querySelector("#help").isConnected && document.documentElement.classList.contains("js")`)
 		b.waitAcross(
