@@ -12,6 +12,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
@@ -63,6 +64,7 @@ func longHeadersSite(t *testing.T) string {
 }
 
 func TestHeadersAtAGlance(t *testing.T) {
+	testtier.Exhaustive(t)
 	const (
 		rowsInSight = `[...tree.tBodies[0].rows].filter(r => r.getBoundingClientRect().bottom <= innerHeight).length`
 		row         = "#tree tbody tr:nth-child(13)"

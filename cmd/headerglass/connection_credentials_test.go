@@ -118,7 +118,7 @@ func TestNodeManagementUsesTheTLSFiles(t *testing.T) {
 
 // RabbitMQ's own plugin checks tokens that expire within seconds.
 func TestNodeOAuthTokensAreRenewed(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	noError(t, err)

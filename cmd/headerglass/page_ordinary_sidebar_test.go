@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -195,6 +196,7 @@ func TestNodeTheFirstBodiesOpenTheirFields(t *testing.T) {
 }
 
 func TestEveryValueCanBeReached(t *testing.T) {
+	testtier.Exhaustive(t)
 	site := ordinaryOrders().serve(t, 0)
 	contacts := ordinaryContacts().serve(t, 0)
 

@@ -8,6 +8,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
@@ -24,6 +25,7 @@ func (c *client) followWorker(t *testing.T) (*running, *worker) {
 }
 
 func TestNodeWithoutMessageCountersAdvisesTracing(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	uncounted := rabbittest.NewLazy(rabbittest.Options{Config: "management.rates_mode = none"})
 	t.Cleanup(uncounted.Stop)

@@ -9,6 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/internal/bindingargs"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/internal/routing"
@@ -23,6 +24,7 @@ type prediction struct {
 }
 
 func TestNodeCompatRoutingModelAgreesWithTheBroker(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for seed := range *routingSeeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
