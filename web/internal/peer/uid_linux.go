@@ -39,6 +39,9 @@ func uidBy(netlink, proc lookup, conn *net.TCPConn) (int, error) {
 	// Netlink takes microseconds, and /proc milliseconds or more. But a sandbox may forbid netlink, WSL 1 lacks it, and
 	// its lookup misses a socket that is bound to another device than loopback.
 	found, err := netlink(theirs, ours)
+	if errors.Is(err, errNotFound) && !isConnected(conn) {
+		return 0, errGone // after a flood there are hundreds, and each search of /proc takes megabytes
+	}
 	if err != nil {
 		found, err = proc(theirs, ours)
 	}

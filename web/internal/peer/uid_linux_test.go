@@ -121,6 +121,11 @@ func TestUIDOfAPeerThatHasLeft(t *testing.T) {
 				t.Errorf("%s, %s: got %d, %v, which would be served", name, how, uid, err)
 			}
 		}
+
+		_, _ = uidBy(askNetlink, func(_, _ netip.AddrPort) (socket, error) {
+			t.Errorf("%s: /proc is searched, although netlink has answered", how)
+			return socket{}, errNotFound
+		}, server)
 	}
 }
 
