@@ -59,7 +59,9 @@ func raceBuildFlags() []string {
 	} {
 		flags = append(flags, "-gcflags="+library+"=-race=false "+lean)
 	}
-	return flags
+	// This one has a sync.Map. The linker keeps one copy of that generic code for all packages, and without the detector's
+	// calls in it, values that pass through any sync.Map would be reported.
+	return append(flags, "-gcflags=github.com/klauspost/compress/zip="+lean)
 }
 
 // racedPackages returns the packages of the step race. The gate has only the concurrent core, because nearly all of the

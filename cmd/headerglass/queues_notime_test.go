@@ -57,8 +57,15 @@ func expectNoTime(t *testing.T, site, path string, want int) (page string) {
 		return text == fmt.Sprint(want, " have no time")
 	})
 
-	list := pageText(t, site+inPage(page, `class="no-time" href="(.*?)"`))
-	if got := inPage(list, `id="total".*?<strong>\s*(\d+)`); got != fmt.Sprint(want) {
+	total := func() string {
+		return inPage(pageText(t, site+inPage(page, `class="no-time" href="(.*?)"`)), `id="total".*?<strong>\s*(\d+)`)
+	}
+	var got string
+	eventual(t, "the list has its total, which a busy machine leaves to a second request", func() bool {
+		got = total()
+		return got != ""
+	})
+	if got != fmt.Sprint(want) {
 		t.Errorf("the link of %s leads to %q messages, want %d", path, got, want)
 	}
 	return page

@@ -55,12 +55,11 @@ func TestPeersThatAreNoBroker(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	pair, err := tls.LoadX509KeyPair(cert, key)
+	if err != nil {
+		t.Fatal(err)
+	}
 	secure := func(version uint16, auth tls.ClientAuthType) *tls.Config {
-		// The race detector reports crypto/ecdsa's cache if two handshakes are the first to use one key.
-		pair, err := tls.LoadX509KeyPair(cert, key)
-		if err != nil {
-			t.Fatal(err)
-		}
 		return &tls.Config{
 			Certificates: []tls.Certificate{pair}, ClientAuth: auth, MinVersion: version, MaxVersion: version,
 		}
