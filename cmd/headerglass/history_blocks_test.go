@@ -140,7 +140,7 @@ func (h *countedHistory) askEverydayQuestions(t *testing.T, status source.Status
 }
 
 func TestEverydayQuestionsReadNoMessageOfAHistory(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "demo")
 
