@@ -38,6 +38,18 @@ func pageText(t *testing.T, address string) string {
 	return html.UnescapeString(string(get(t, address, http.StatusOK)))
 }
 
+const listTotal = `id="total".*?<strong>\s*(\d+)`
+
+// awaitInPage returns the matches of a pattern in a list's counts or chart, which a busy machine leaves to a second request.
+func awaitInPage(t *testing.T, address, pattern string) (matches [][]string) {
+	t.Helper()
+	eventual(t, address+" has "+pattern, func() bool {
+		matches = regexp.MustCompile("(?s)"+pattern).FindAllStringSubmatch(pageText(t, address), -1)
+		return matches != nil
+	})
+	return matches
+}
+
 // inPage returns the first group of a pattern, or "".
 func inPage(page, pattern string) string {
 	if found := regexp.MustCompile("(?s)" + pattern).FindStringSubmatch(page); found != nil {
@@ -57,15 +69,7 @@ func expectNoTime(t *testing.T, site, path string, want int) (page string) {
 		return text == fmt.Sprint(want, " have no time")
 	})
 
-	total := func() string {
-		return inPage(pageText(t, site+inPage(page, `class="no-time" href="(.*?)"`)), `id="total".*?<strong>\s*(\d+)`)
-	}
-	var got string
-	eventual(t, "the list has its total, which a busy machine leaves to a second request", func() bool {
-		got = total()
-		return got != ""
-	})
-	if got != fmt.Sprint(want) {
+	if got := awaitInPage(t, site+inPage(page, `class="no-time" href="(.*?)"`), listTotal)[0][1]; got != fmt.Sprint(want) {
 		t.Errorf("the link of %s leads to %q messages, want %d", path, got, want)
 	}
 	return page
@@ -116,9 +120,9 @@ func TestNodeABacklogWithoutTimesHasNoRise(t *testing.T) {
 	}
 
 	// The last bar may cover the first read too.
-	bar := regexp.MustCompile(`<a href="([^"]*)" tabindex="-1"><title>(\d+) in`).FindAllStringSubmatch(pageText(t, w.site+"/?time=event"), -1)
+	bar := awaitInPage(t, w.site+"/?time=event", `<a href="([^"]*)" tabindex="-1"><title>(\d+) in`)
 	for _, b := range bar[len(bar)-3:] {
-		if got := inPage(pageText(t, w.site+b[1]), `id="total".*?<strong>\s*(\d+)`); got != b[2] {
+		if got := awaitInPage(t, w.site+b[1], listTotal)[0][1]; got != b[2] {
 			t.Errorf("a bar of %s leads to %q messages: %s", b[2], got, b[1])
 		}
 	}
