@@ -82,10 +82,7 @@ func TestTheDemosTenantsChangeNoColumn(t *testing.T) {
 	first := p.shownColumns()
 	for i := range eval[int](t, p.ctx, valueLinks+".length") {
 		p.clickValue(i)
-		// The messages without a tenant are of other kinds, and get their own columns if half would be blank.
-		if !eval[bool](t, p.ctx, `new URL(location).searchParams.get("q") === "tenant IS NULL"`) {
-			p.hasColumns(first)
-		}
+		p.hasColumns(first)
 		p.cutsNoShortValue()
 	}
 	p.leave()
