@@ -25,6 +25,7 @@ const (
 
 var (
 	errNoFolders = errors.New("there is no content-header.bin in the zip: it is not an export of messages")
+	errNoHeader  = errors.New("its " + ContentHeaderBin + " is missing: put that back, or delete this file to leave the message out")
 	errHeader    = fmt.Errorf("a content header has more than %d MiB", maxFrame>>20)
 )
 
@@ -42,6 +43,9 @@ type folder struct{ message, header, table, body *entry }
 
 // source is what a folder's name has before the sequence number.
 func (d *folder) source() string { return strings.TrimRight(path.Dir(d.header.name), "0123456789") }
+
+// lacksHeader reports whether skipping the folder would lose a message.
+func (d *folder) lacksHeader() bool { return d.message != nil && d.header == nil }
 
 // sortFolders puts the messages of each source into the order of their numbers. Messages of different
 // sources keep their places among each other. It returns how many sources there are.
@@ -115,6 +119,9 @@ func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, m
 			}
 			s.writer.AddEmptySources(parseSourceNames(text))
 		}
+	}
+	if i := slices.IndexFunc(all, (*folder).lacksHeader); i >= 0 {
+		return &Error{Entry: all[i].message.name, Err: errNoHeader}
 	}
 	all = slices.DeleteFunc(all, func(d *folder) bool { return d.header == nil })
 	if len(all) == 0 && len(entries) > 0 {
