@@ -45,8 +45,8 @@ func TestNodeCompatUnroutedDeadLettersAreNamed(t *testing.T) {
 	end()
 
 	eventual(t, "the queue's own statistics have them, which lag behind the list", func() bool {
-		code, _, _ := runCLI(t, "", "query", a.url, "orders", "--management", a.management, "--count")
-		return code == exitIncomplete
+		code, _, errs := runCLI(t, "", "query", a.url, "orders", "--management", a.management, "--count")
+		return code == exitIncomplete && strings.Contains(errs, kept) // their kind can lag behind their number
 	})
 	accept := []string{"--accept", "redelivery-count", "--accept", "shared-queue"}
 	_, errs := a.ask(exitIncomplete, append([]string{"export", "--queue", "orders", "--out", filepath.Join(a.dir, "orders.jsonl")}, accept...)...)
