@@ -136,6 +136,10 @@ func agreesWithLess(t *testing.T, r *rand.Rand, messages []archive.Message, src 
 			if _, alsoText := writtenValue(o, a, d, &scratch); alsoText != isText || strings.Contains(src, "[*]") {
 				continue
 			}
+			// A text such as "5" is compared with the word NaN, not with that float.
+			if kind := o.Cell(a, d, &scratch).Value.Kind(); !isText && !isNumber(literal) && (kind == fieldtable.KindLongStr || kind == fieldtable.KindShortStr) {
+				continue
+			}
 			n++
 			if rising[a.Seq()] > rising[b.Seq()] {
 				t.Errorf(
