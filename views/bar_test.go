@@ -10,6 +10,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/viewtest"
@@ -94,6 +95,7 @@ func TestCompletionKeepsTheChoiceUntilTheNextLetter(t *testing.T) {
 
 // The files of the matches are in a sheet that opens by keyboard and goes away as a menu does.
 func TestExportMenu(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 800)
 	server := fixtureServer(t, silent, nil)
 	open := `document.querySelector(".files").open`

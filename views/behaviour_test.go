@@ -294,6 +294,7 @@ func TestLiveFeed(t *testing.T) {
 
 // From the list to one value and its bytes without a pointer.
 func TestKeyboardWalk(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	active := `document.activeElement.closest("tr")`

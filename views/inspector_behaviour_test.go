@@ -9,11 +9,13 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // Bytes and fields show each other's place, and what is chosen is copied in three forms.
 func TestBytesAreCopied(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	// What is copied is kept where the test can see it.
@@ -161,6 +163,7 @@ func TestBytesAreCopied(t *testing.T) {
 
 // Messages are marked with x and compared with =; the marks outlive the page.
 func TestMarks(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#rows a"))

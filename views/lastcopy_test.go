@@ -12,12 +12,14 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // A message that is evicted while it is open stays on the screen, and can be saved from there.
 func TestLastCopy(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := tab{t, browsertest.Start(t)} // which complains of the answer 410
 	if err := browsertest.Viewport(b.ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)

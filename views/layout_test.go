@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/compare"
 	"github.com/headerglass/headerglass/views/facts"
@@ -23,6 +24,7 @@ import (
 // What is pointed at stays where it is and in sight, and what is narrow gives way in the right
 // order.
 func TestLayout(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	size := func(width, height int64) {

@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
@@ -118,6 +119,7 @@ func TestNarrow(t *testing.T) {
 
 // What can be done with a name or a value is seen and clicked on by who points at it.
 func TestNamesHaveVerbs(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	const header = "#names > ul:first-of-type > li:nth-child(2) > "
@@ -193,6 +195,7 @@ func TestNamesCanBePressedWhileDrawnAgain(t *testing.T) {
 // Tab stops once at the names and once at a row of the tree, and from there at what can be done
 // with it.
 func TestTabStops(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	feed := newFeed(t)
 	server := fixtureServer(t, feed.serve, feed.opens)
@@ -244,6 +247,7 @@ func TestTabStops(t *testing.T) {
 // Columns beside an open message do not close it, however it was opened; Esc leads back from
 // everywhere.
 func TestMessageStaysOpen(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL + "/list"))
@@ -323,6 +327,7 @@ func arrayServer(t *testing.T) *httptest.Server {
 
 // The bytes follow the tree to other pages of them, and the tree's pages begin at their heads.
 func TestPagesFollow(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := arrayServer(t)
 	b.do(chromedp.Navigate(server.URL + "/m/7?tab=raw"))

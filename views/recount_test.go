@@ -8,6 +8,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/viewtest"
@@ -22,6 +23,7 @@ func numberedNames(prefix string, n int) []archive.KeyCount {
 }
 
 func TestTheSidebarKeepsItsPlaceWhenNamesComeAndGo(t *testing.T) {
+	testtier.Exhaustive(t)
 	above, below := numberedNames("a", 40), numberedNames("z", 40)
 	arrivals := numberedNames("new", 30)
 	read := []archive.KeyCount{{Key: "retries", Count: 1}}

@@ -6,11 +6,14 @@ import (
 
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // A warning in the top bar pushes the page down. The browser then reports that the pointer has entered another element,
 // although nobody has moved it.
 func TestSelectionStaysDescribedWhenThePageShifts(t *testing.T) {
+	testtier.Exhaustive(t)
 	server := fixtureServer(t, silent, nil)
 	b := newTab(t, 1440, 900)
 

@@ -10,6 +10,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/views/viewtest"
@@ -38,6 +39,7 @@ func widestStatuses() []source.Status {
 }
 
 func TestTopBarNamesTheQueueOnOneLine(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1280, 720)
 	assets, err := static.New()
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -149,6 +150,7 @@ func TestBrowserAFullListScrollsForOneMoreColumn(t *testing.T) {
 }
 
 func TestBrowserRowsDifferBesideAnOpenMessage(t *testing.T) {
+	testtier.Exhaustive(t)
 	// Few of these messages say when they were sent. What a row shows: the letters that lie within their cell.
 	const looks = `[...document.querySelectorAll("#rows [data-seq]")].map((row) => [...row.querySelectorAll(".time, .col")].map((cell) => {
 		const box = cell.getBoundingClientRect();

@@ -169,6 +169,7 @@ func seededSidebarMessage(r *rand.Rand) message {
 }
 
 func TestClickingThroughTheSidebar(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Run("headers", clickThroughHeaders)
 	t.Run("bodies", clickThroughBodies)
 }

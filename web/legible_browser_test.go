@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
@@ -65,6 +66,7 @@ func TestBrowserArrivalsThatDifferLookDifferent(t *testing.T) {
 }
 
 func TestBrowserLongNamesAndValuesStayLegible(t *testing.T) {
+	testtier.Exhaustive(t)
 	const trace = "java.lang.IllegalStateException: no\n\tat shop.Listener.on(Listener.java:42)\r\n\tat shop.Main.run(Main.java:7)\n"
 	f := fixtureWith(t, []message{{headers: table(
 		"NServiceBusTransport.ConversationId", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91aa", "x-retry-count", "1",

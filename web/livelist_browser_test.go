@@ -88,6 +88,7 @@ func awaitNextPage(t *testing.T, ctx context.Context) {
 }
 
 func TestBrowserOlderContinuesAfterArrivals(t *testing.T) {
+	testtier.Exhaustive(t)
 	eachLiveList(t, func(t *testing.T, ctx context.Context, list liveList) {
 		list.addAll(1, 60)
 		list.open(t, ctx)
@@ -102,6 +103,7 @@ func TestBrowserOlderContinuesAfterArrivals(t *testing.T) {
 }
 
 func TestBrowserGapLeadsToTheMessagesNotShown(t *testing.T) {
+	testtier.Exhaustive(t)
 	eachLiveList(t, func(t *testing.T, ctx context.Context, list liveList) {
 		// The feed starts only after the burst, so that it gets all of it as one batch.
 		burst := make(chan struct{})
@@ -134,6 +136,7 @@ func TestBrowserGapLeadsToTheMessagesNotShown(t *testing.T) {
 }
 
 func TestBrowserPollsWithoutWebsockets(t *testing.T) {
+	testtier.Exhaustive(t)
 	eachLiveList(t, func(t *testing.T, ctx context.Context, list liveList) {
 		var attempts atomic.Int32
 		arrived := make(chan struct{})

@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
@@ -59,6 +60,7 @@ func awaitSection(t *testing.T, ctx context.Context, seq int, section string) {
 }
 
 func TestBrowserShowsAMessageInOneView(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := fixtureWith(t, messagesOfEverySize())
 	ctx := openOnLaptop(t, f, "/?view=list")
 	site := evaluateIn[string](t, ctx, "location.origin")

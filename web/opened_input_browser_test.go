@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
@@ -43,6 +44,7 @@ func wheelOverMessage(t *testing.T, ctx context.Context, pixels float64) {
 }
 
 func TestBrowserAMessageOpensOnItsHeaders(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx, load := startAt1280x800(t, fixtureWith(t, messagesOfEverySize()))
 
 	for _, leave := range []func(){
@@ -77,6 +79,7 @@ func TestBrowserAMessageOpensOnItsHeaders(t *testing.T) {
 }
 
 func TestBrowserKeysBesideAnOpenMessage(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx, load := startAt1280x800(t, fixtureWith(t, messagesOfEverySize()))
 
 	for _, tab := range []string{"body", "properties", "raw"} {

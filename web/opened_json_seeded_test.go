@@ -159,6 +159,7 @@ func (f *fixture) checkCopy(line *html.Node, path, want string) {
 }
 
 func TestEachToolOfASeededBodyBelongsToItsLine(t *testing.T) {
+	testtier.Exhaustive(t)
 	lines := 0
 	for seed := range testtier.Pick[uint64](40, 300) {
 		r := seededRandom(seed)

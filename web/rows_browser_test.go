@@ -9,6 +9,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -23,6 +24,7 @@ const columnsInView = `(() => {
 })()`
 
 func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := newFixture(t, func(c *Config, _ *archive.Config) { c.Now = time.Now })
 	site := httptest.NewServer(f)
 	defer site.Close()

@@ -10,6 +10,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -56,6 +57,7 @@ func pressEnter(t *testing.T, ctx context.Context) {
 }
 
 func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := fixtureWith(t, richAndPlain())
 	ctx := openOnLaptop(t, f, "/m/1?each=1")
 	site := evaluateIn[string](t, ctx, "location.origin")

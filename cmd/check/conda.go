@@ -70,23 +70,18 @@ func powerShellTool() tool {
 	return tool{"powershell", []string{"pwsh"}, "the test that reads offered commands in PowerShell"}
 }
 
-// furtherCondaTools are those from conda-forge whose tests only -all runs.
-func furtherCondaTools() []tool {
+// condaTools are those from conda-forge. Only -all runs their tests.
+func condaTools() []tool {
 	const manifestTest = "the test that applies the Kubernetes manifest"
 
 	return []tool{
 		powerShellTool(),
+		{"geckodriver", []string{"geckodriver"}, "the journey in every engine, in Firefox"},
 		{"traefik", []string{"traefik"}, "the test that runs the deployment page's configuration of Traefik"},
 		{"kubernetes-server", []string{"kube-apiserver"}, manifestTest},
 		{"kubernetes-client", []string{"kubectl"}, manifestTest},
 		{"etcd", []string{"etcd"}, manifestTest},
 	}
-}
-
-func condaTools() []tool { return append(furtherCondaTools(), geckodriverTool()) }
-
-func geckodriverTool() tool {
-	return tool{"geckodriver", []string{"geckodriver"}, "the journey in every engine, in Firefox"}
 }
 
 func installFromConda(ctx context.Context, out io.Writer, name, prefix, spec string) error {

@@ -23,7 +23,7 @@ var slowCommand = regexp.MustCompile(` -plant|TestNodeCompat|NodeGuides| -run \.
 
 // TestMaintainersCommandsRun runs each go command of the pages for maintainers, inline or in a code block.
 func TestMaintainersCommandsRun(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	w := newWorkspace(t)
 
 	for _, line := range goCommands(t, "static/manual/development.md", ".github/CONTRIBUTING.md") {

@@ -20,7 +20,7 @@ const gateTarget = 20 * time.Minute
 // where that is installed, so that every machine gives the same verdict.
 func gateEnv() []string {
 	without := []string{"exhaustive", "versions"}
-	for _, t := range append(furtherTools(), furtherCondaTools()...) {
+	for _, t := range slices.Concat(engineTools(), furtherTools(), condaTools()) {
 		without = append(without, t.paths[0])
 	}
 

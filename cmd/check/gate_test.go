@@ -24,7 +24,7 @@ func TestGate_RequiresTheBrokerAndTheBrowser(t *testing.T) {
 		"exhaustive": true, "versions": true, "nginx": true, "pwsh": true,
 		"traefik": true, "kube-apiserver": true, "kubectl": true, "etcd": true,
 		"broker": false, "rabbitmq-server": false, "browser": false, "chromium": false,
-		"chromedriver": false, "firefox-esr": false, "geckodriver": false, "WebKitWebDriver": false, "Xvfb": false,
+		"chromedriver": true, "firefox-esr": true, "geckodriver": true, "WebKitWebDriver": true, "Xvfb": true,
 	} {
 		if got := slices.Contains(without, need); got != want {
 			t.Errorf("the tests that need %s are left out: %t, want %t", need, got, want)
@@ -35,11 +35,11 @@ func TestGate_RequiresTheBrokerAndTheBrowser(t *testing.T) {
 	}
 }
 
-func TestGate_InstallsEveryEngine(t *testing.T) {
+func TestOnlyTheReleaseCheckInstallsEveryEngine(t *testing.T) {
 	for _, o := range []options{{gate: true}, {all: true}} {
-		for _, want := range []string{"chromium-driver", "firefox-esr", "webkit2gtk-driver", "xvfb"} {
-			if !slices.ContainsFunc(o.tools(), func(t tool) bool { return t.pkg == want }) {
-				t.Errorf("%v installs %v, want %s too", o.tier(), o.tools(), want)
+		for _, pkg := range []string{"chromium-driver", "firefox-esr", "webkit2gtk-driver", "xvfb"} {
+			if got := slices.ContainsFunc(o.tools(), func(t tool) bool { return t.pkg == pkg }); got != o.all {
+				t.Errorf("%v installs %s: %t, want %t", o.tier(), pkg, got, o.all)
 			}
 		}
 	}

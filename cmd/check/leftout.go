@@ -51,9 +51,6 @@ func (t tool) howToGet(goos string) string {
 	if t.pkg == powerShellTool().pkg {
 		return "PowerShell 7.3 or later on PATH; -all installs it from conda-forge"
 	}
-	if t.pkg == geckodriverTool().pkg {
-		return "geckodriver on PATH; -gate installs it from conda-forge"
-	}
 	if _, fromConda := programs.CondaPackageOf(t.paths[0]); fromConda {
 		return "go run ./cmd/check -all -only tools installs it from conda-forge"
 	}

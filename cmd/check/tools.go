@@ -22,7 +22,7 @@ type tool struct {
 	need  string   // what cannot be tested without it
 }
 
-// journeyTools are all that the default tier installs. The gate needs them too: its RabbitMQ uses the system's epmd.
+// journeyTools are all that the default tier and the gate install with apt. The gate's RabbitMQ uses the system's epmd.
 func journeyTools() []tool {
 	return []tool{
 		{"rabbitmq-server", []string{"rabbitmq-server"}, "the tests against a real RabbitMQ node"},
@@ -30,7 +30,7 @@ func journeyTools() []tool {
 	}
 }
 
-// engineTools let the gate use the page in every engine of browsers. Firefox's driver comes from conda-forge.
+// engineTools let -all use the page in every engine of browsers. Firefox's driver comes from conda-forge.
 func engineTools() []tool {
 	return []tool{
 		{"chromium-driver", []string{"chromedriver"}, "the journey in every engine, in Chromium"},
@@ -75,9 +75,6 @@ func (o options) tools() []tool {
 	}
 	if o.quick {
 		return nil
-	}
-	if o.gate {
-		return append(journeyTools(), engineTools()...)
 	}
 	return journeyTools()
 }
@@ -125,7 +122,7 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		out = &shared{to: out}
 		downloading.Go(func() { downloadErr = o.downloadForBackground(ctx, out) })
 		if o.gate {
-			err = errors.Join(installRabbitMQ42(ctx, out), installCondaTools(ctx, out, geckodriverTool()))
+			err = installRabbitMQ42(ctx, out)
 		}
 		if o.everyBroker() {
 			err = errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),

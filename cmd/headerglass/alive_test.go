@@ -10,12 +10,14 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // A feed that is dead does not look alive: not when the explorer stands still, not without a
 // network, and not when it was started again and its numbers mean other messages.
 func TestDeadFeedInBrowser(t *testing.T) {
+	testtier.Exhaustive(t)
 	tab := browsertest.Start(t)
 	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()

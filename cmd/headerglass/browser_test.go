@@ -339,6 +339,7 @@ func TestDemoInBrowser(t *testing.T) {
 // New arrivals come by themselves, stop when told to, and go on. Every message is a row, is counted
 // in its place as not shown, since a batch has room for 50, or is on the page that Older leads to.
 func TestDemoLiveInBrowser(t *testing.T) {
+	testtier.Exhaustive(t)
 	tab := browsertest.Start(t)
 	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()

@@ -56,6 +56,7 @@ func (q *busyQueue) compareLive(management string) (out, errs string) {
 }
 
 func TestNodeCompatCompareWithLiveTraffic(t *testing.T) {
+	testtier.Exhaustive(t)
 	q := startBusyQueue(t, nil, nil)
 	q.rejectedIn("orders", 20)
 	stop := q.keepOrdering()

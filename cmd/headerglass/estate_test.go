@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -60,6 +61,7 @@ func awaitDead(t *testing.T, site string) (customer string, sources []string) {
 // A person sees what is read and how it is doing, narrows the list to one source, opens a message
 // of it; and has the whole story of a customer by pasting an id and Enter.
 func TestDemoOfFiveInBrowser(t *testing.T) {
+	testtier.Exhaustive(t)
 	tab := browsertest.Start(t)
 	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()

@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/capture"
 )
@@ -115,6 +116,7 @@ func expectDownloads(t *testing.T, site string, bodies [][]byte, notStored, cut 
 }
 
 func TestNodeEveryDownloadIsWholeOrAnnounced(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	bodies := seededBodies(0, 64<<10, 64<<10+1, 200_000, 2<<20, 2<<20+1, 16<<20, 20<<20, 400_000)
 

@@ -201,7 +201,7 @@ func (p *newcomer) reachesByKeyboard(selector string, stops int) {
 }
 
 func TestDemoTellsItsIncident(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	site, end := startPicking(t, "demo", "--rate", "1")
 	defer end()
 	user := visit(t, site)

@@ -10,12 +10,14 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // The test has a node of its own, because it needs the virtual host "/".
 func TestNodeEmptyAnswerNamesTheOtherVHost(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	lazy := rabbittest.NewLazy(rabbittest.Options{})
 	t.Cleanup(lazy.Stop)

@@ -20,14 +20,14 @@ type flood struct {
 }
 
 func TestLiveFlood(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	flood{rate: 2000, last: 5 * time.Second}.run(t, demo(t, "--rate", "2000"))
 }
 
 // What is counted on the page goes on with the messages: the total, the histogram and the values of
 // a header.
 func TestCountsFollowTheFeed(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	site := demo(t, "--rate", "200", "--watch", "acme=tenant = acme")
 	awaitStored(t, site, 200)
 	ctx := browsertest.Start(t)

@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -37,6 +38,7 @@ func navigate(url string) chromedp.Action[chromedp.Void] {
 }
 
 func TestNavigateLeavesAPageThatNavigatesItself(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx := sharedBrowser.Tab(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/html")

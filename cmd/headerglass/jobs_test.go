@@ -20,6 +20,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/browsertest"
@@ -208,6 +209,7 @@ func (p *newcomer) press(key, does string) {
 
 // Each job of a bad night takes few steps, on what a person sees, without scrolling.
 func TestJobsTakeFewSteps(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx, cancel := context.WithTimeout(browsertest.Start(t), browserTimeout)
 	defer cancel()
 	site, customer := evening(t)

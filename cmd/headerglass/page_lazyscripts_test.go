@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -57,6 +58,7 @@ func withoutScripts(t *testing.T, site string) string {
 }
 
 func TestInputIsKeptWhileAScriptLoads(t *testing.T) {
+	testtier.Exhaustive(t)
 	site := demo(t, "--rate", "0", "--messages", "20")
 	awaitStored(t, site, 20)
 	const width = `document.querySelector(".rows thead th:has(a)").offsetWidth`

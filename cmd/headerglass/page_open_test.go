@@ -79,7 +79,7 @@ func pageKeepsItselfCurrent(t *testing.T, holds bool) {
 }
 
 func TestAPhoneShowsHeadersFirst(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	user := visit(t, demoOfFive(t))
 	for name, path := range map[string]string{"all": "/?view=list", "dead": "/s/orders.dlq/?view=list"} {
 		user.open(path)

@@ -56,7 +56,7 @@ func (p *newcomer) standsStillAt(want string) {
 }
 
 func TestPlaceIsKeptBesideAMessage(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	for _, rate := range []string{"1", "500"} {
 		t.Run(rate+" a second", func(t *testing.T) {
 			p := watchDemo(t, rate, 1280, 5)
@@ -103,7 +103,7 @@ func TestPlaceIsKeptBesideAMessage(t *testing.T) {
 }
 
 func TestPlaceIsKeptWhilePaused(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "500", 1280, 100)
 	p.hitAmong("#live", "Pause")
 	p.reads("#live", "Resume")
@@ -281,6 +281,7 @@ func TestAnOpenedQueueOutlivesARestart(t *testing.T) {
 }
 
 func TestEachQueueKeepsItsColumns(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := visitRestartable(t, startQueuesToOpen(t))
 	p.click("errors")
 	p.click("Queues")
@@ -339,6 +340,7 @@ func TestAQueueThatIsClosedElsewhereOffersToOpenAgain(t *testing.T) {
 }
 
 func TestTheDemosMenuIsQuiet(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := visit(t, demoOfFive(t))
 	eventual(t, "a built-in watch counts", func() bool {
 		counts := getJSON[struct{ Watches []struct{ Matches int } }](t, p.site+"/api/watches").Watches

@@ -10,9 +10,12 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestNodeCompatOneClickOpensAnyQueueBesideTheNamedOne(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.service("pay", "pay.dlq", nil, 4, 0)

@@ -23,7 +23,7 @@ func (p *newcomer) firstRowIsInTheTopThird() {
 
 // TestDemoTellsItsStories follows common tasks on the demo.
 func TestDemoTellsItsStories(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	began := time.Now().UTC().Truncate(time.Hour).Add(-time.Hour)
 	p := visit(t, demoOfFive(t, "--query-budget", "1m"))
 	p.open("/s/orders.dlq/")
@@ -110,6 +110,7 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 }
 
 func TestNodeBacklogFromTheBrokersURL(t *testing.T) {
+	testtier.Exhaustive(t)
 	for kind, args := range deadLetterQueueKinds() {
 		t.Run(kind, func(t *testing.T) {
 			p := startPublishing(t)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // ordinaryPositions has values that share their start or their end, and binary bodies, which get no column.
@@ -38,6 +40,7 @@ const shownCells = `[...document.querySelectorAll("#rows tr:nth-child(-n + 8) .c
 })`
 
 func TestAValueLosesNoMoreThanTheRoomRequires(t *testing.T) {
+	testtier.Exhaustive(t)
 	const list = "/?cols=$routing_key,task,depot&facet=task"
 
 	p := visit(t, ordinaryPositions().serve(t, 0))

@@ -40,6 +40,7 @@ func (a *actingOn) expectCounts(readOnly string, counts ...bareCount) {
 }
 
 func TestNodeCompatABareCountConfirmsAZero(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	_, readOnly := a.limitedUser("^$", "^$")

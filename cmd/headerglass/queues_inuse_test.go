@@ -61,6 +61,7 @@ func expectShortfall(t *testing.T, site, want string) {
 }
 
 func TestNodeBusyQueueInBrowser(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Run("tracing shows the default exchange", tracingShowsTheDefaultExchange)
 	t.Run("a backlog is read only after a click", backlogWaitsForAClick)
 	t.Run("Hello World gets one line and one button", helloWorldAfterItsConsumer)

@@ -196,6 +196,7 @@ func estateRecent(i int) int {
 }
 
 func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
+	testtier.Exhaustive(t)
 	hosts, address := estateOfServices(t)
 	a := hosts[0]
 	site, end := startPicking(t, address, "--management", a.management, "--allow-actions", "--journal", a.journal)

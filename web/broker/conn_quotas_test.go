@@ -15,6 +15,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
@@ -311,6 +312,7 @@ func TestNodeQueueIsCheckedAtTheConnectionLimit(t *testing.T) {
 }
 
 func TestNodeCompatChannelsOfAnApplicationWithTheSameLogin(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	x := newTenant(t, map[string]int{"max-channels": 10})
 	quiet := x.openQuiet(t)

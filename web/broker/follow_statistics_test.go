@@ -45,6 +45,7 @@ func TestNodeWithoutMessageCountersAdvisesTracing(t *testing.T) {
 }
 
 func TestNodeWarningStaysAwayAfterTraceOn(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	c := newClient(t)
 	r, _ := c.followWorker(t)

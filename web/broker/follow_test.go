@@ -14,6 +14,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -89,6 +90,7 @@ func TestNodeCompatRereadsKeepTheOrder(t *testing.T) {
 }
 
 func TestNodeCompatRetriesThroughTheDefaultExchangeAreMissed(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	c := newClient(t)
 	cfg := c.subscribed(t, nil)

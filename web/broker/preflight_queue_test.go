@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/history"
@@ -102,6 +103,7 @@ func TestNodeCompatDelayQueueGetsAWarning(t *testing.T) {
 // TestNodeCompatPolicyWithoutStatistics: with the metrics collector off, or just after a change, a
 // queue's own entry in the management API does not show its policy or its depth.
 func TestNodeCompatPolicyWithoutStatistics(t *testing.T) {
+	testtier.Exhaustive(t)
 	quiet := rabbittest.NewLazy(rabbittest.Options{Config: "management_agent.disable_metrics_collector = true"})
 	t.Cleanup(quiet.Stop)
 	for name, lazy := range map[string]*rabbittest.Lazy{"collector off": quiet, "just changed": node} {
