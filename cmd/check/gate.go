@@ -84,7 +84,7 @@ func (o options) printLeftToAll(out io.Writer, results []result) {
 
 	fmt.Fprintln(out, "\n== left to go run ./cmd/check -all")
 	fmt.Fprintln(out, "the steps", strings.Join(steps, ", "))
-	fmt.Fprintln(out, "other brokers, all seeds, the race detector outside the core's fast tests, and lint for Windows and macOS")
+	fmt.Fprintln(out, "other brokers, all seeds, and lint for Windows and macOS")
 	if len(tests) > 0 {
 		fmt.Fprintln(out, "tests, or parts of them, by what they need:", strings.Join(tests, ", "))
 	}

@@ -54,7 +54,7 @@ func TestGate_SaysWhatItLeavesOut(t *testing.T) {
 	var out bytes.Buffer
 	options{gate: true}.summarise(&out, []result{{leftFor: tests.leftFor}}, 1, time.Minute)
 	for _, want := range []string{
-		"the steps static, build, planted, lake, workers, newest, brokers, clients, figures, pages, fuzz, windows, readme, release, siege\n",
+		"the steps compile, static, build, planted, lake, workers, newest, brokers, clients, figures, pages, race, fuzz, windows, readme, release, siege\n",
 		"by what they need: exhaustive (1), jq (2)\n",
 	} {
 		if !strings.Contains(out.String(), want) {

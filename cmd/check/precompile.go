@@ -9,16 +9,13 @@ import (
 
 // precompile fills the build cache for the steps newest, race and fuzz, whose flags change every package of the
 // module. Otherwise each would begin by compiling, though the tests before it leave CPU time unused.
-func (o options) precompile(ctx context.Context, out io.Writer) error {
-	raced, err := o.racedPackages()
+func precompile(ctx context.Context, out io.Writer) error {
+	raced, err := concurrentPackages()
 	if err != nil {
 		return err
 	}
 	if err := compileTests(ctx, out, raceBuildFlags(), raced...); err != nil {
 		return err
-	}
-	if o.gate {
-		return nil
 	}
 
 	targets, err := testFunctions("Fuzz")

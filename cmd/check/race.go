@@ -64,33 +64,17 @@ func raceBuildFlags() []string {
 	return append(flags, "-gcflags=github.com/klauspost/compress/zip="+lean)
 }
 
-// racedPackages returns the packages of the step race. The gate has only the concurrent core, because nearly all of the
-// step's time goes into compiling.
-func (o options) racedPackages() ([]string, error) {
-	if o.gate {
-		return []string{
-			"./web/broker", "./web/action", "./web/relay", "./web/live", "./web/budget", "./cmd/headerglass/internal/supervisor", "./web/watch",
-			"./fieldtable/archive",
-		}, nil
-	}
-	return concurrentPackages()
-}
-
 // checkRaces leaves out the browser tests, whose time goes into Chromium, what notRaced matches, and
 // the tests of other RabbitMQ versions and of PowerShell. The step newest runs the TestNode tests under the detector.
-// The gate runs only the fast tests.
 //
 // Generated tests get their few cases. The step test of -all runs all of them, and further seeds mostly repeat the same goroutines.
-func (o options) checkRaces(ctx context.Context, out io.Writer) error {
-	packages, err := o.racedPackages()
+func checkRaces(ctx context.Context, out io.Writer) error {
+	packages, err := concurrentPackages()
 	if err != nil {
 		return err
 	}
 
-	env := append(fastEnv(), raceEnv)
-	if !o.gate {
-		env = append(env, requireEnv, withoutEnv+"=browser,versions,pwsh")
-	}
+	env := append(fastEnv(), raceEnv, requireEnv, withoutEnv+"=browser,versions,pwsh")
 	selection := []string{"-p", "3", "-skip", notRaced() + "|^" + nodeTest}
 	return goTest(ctx, out, env, slices.Concat(raceFlags(), selection, packages)...)
 }

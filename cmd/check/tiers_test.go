@@ -18,7 +18,7 @@ func TestPlan(t *testing.T) {
 	}{
 		{options{quick: true}, "tools format generated vet test"},
 		{options{}, standard},
-		{options{gate: true}, "tools modules format compile generated vet lint deadcode test race"},
+		{options{gate: true}, "tools modules format generated vet lint deadcode test"},
 		{options{all: true}, "tools modules format compile generated vet static lint deadcode build planted test lake workers newest " +
 			"brokers clients figures pages race fuzz windows readme release siege"},
 		{options{soak: true}, standard + " lake"},

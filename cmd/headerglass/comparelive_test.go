@@ -93,6 +93,7 @@ func TestNodeCompatCompareWithLiveTraffic(t *testing.T) {
 
 // The messages name no queue, and their key is not that of the live traffic.
 func TestNodeCompareLiveFindsTheQueueAsARedriveDoes(t *testing.T) {
+	testtier.Exhaustive(t)
 	q := startBusyQueue(t, nil, nil)
 	q.fill(t, "orders.dlq", false, nil, 0)
 	q.fill(t, "wait", false, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders"}, 0)
@@ -231,6 +232,7 @@ func (q *busyQueue) springOrders(ch *amqp.Channel, process string, n int) error 
 }
 
 func TestNodeCompareLiveAfterSpringsPublisherRestarted(t *testing.T) {
+	testtier.Exhaustive(t)
 	q := startBusyQueue(t, nil, nil)
 	q.fill(t, "orders.dlq", false, nil, 0)
 	noError(t, q.springOrders(q.ch, "gen1@vm", 25))

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // brokerGate forwards to a node, on ports at which its management API can be guessed. Until up is set, it closes every
@@ -125,6 +127,7 @@ func TestNodeExplorerStartsBeforeItsBroker(t *testing.T) {
 }
 
 func TestNodeQueuePageAwaitsItsBroker(t *testing.T) {
+	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.deadLetters(2, nil)
 	g := a.gate()

@@ -3,11 +3,13 @@ package main
 import (
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
 // Without statistics, the first read waits 4 s for a worker that polls. So no message is there to choose the first page.
 func TestNodeDeadLettersOpenOnFailuresBeforeTheyAreRead(t *testing.T) {
+	testtier.Exhaustive(t)
 	node := rabbittest.NewLazy(rabbittest.Options{Config: "management_agent.disable_metrics_collector = true"})
 	t.Cleanup(node.Stop)
 	a := startActing(t, node.Node(t))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -198,6 +199,7 @@ func TestNodeTheButtonOfATrialNeverSendsTheRest(t *testing.T) {
 }
 
 func TestNodeAPlanKeepsTheChoiceAndTheColumns(t *testing.T) {
+	testtier.Exhaustive(t)
 	w, user, end := startWithDeadLetters(t)
 	defer end()
 

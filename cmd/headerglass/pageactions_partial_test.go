@@ -10,6 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -22,6 +23,7 @@ type pageJob struct {
 }
 
 func TestNodePartialPlanOffersTheOthersOnThePage(t *testing.T) {
+	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.deadLetters(25, nil)
 	w, end := a.follow(a.url, "dlq", "--window", "10")

@@ -87,6 +87,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 }
 
 func TestNodeTrialOnThePage(t *testing.T) {
+	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.deadLetters(40, nil)
 	handled := a.consumeOrders(func(string) bool { return false })

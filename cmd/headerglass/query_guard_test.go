@@ -8,9 +8,12 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestNodeQueryWaitsForAPausedQuorumQueue(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	p := startPublishing(t)
 	p.fill(t, "paused", false, amqp.Table{"x-queue-type": "quorum"}, 3000)

@@ -112,6 +112,7 @@ func TestNodeCompatABareCountFailsWithoutALeader(t *testing.T) {
 
 // The listing of a queue whose only member has stopped keeps the state and the depth of its last report.
 func TestNodeCompatDeadLettersWithAStoppedMemberAreNotSkipped(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.filled("orders.dlq", amqp.Table{"x-queue-type": "quorum"}, 3)

@@ -9,6 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
@@ -73,6 +74,7 @@ func (p *publishing) makeBacklog(t *testing.T, args amqp.Table) {
 
 // TestNodeBacklog goes from a full dead-letter queue to its causes by pointer, without the management API.
 func TestNodeBacklog(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := startPublishing(t)
 	p.makeBacklog(t, nil)
 	site, end := startPicking(t, "--amqp", p.url, "--queue", "orders.dlq", "--management", "off")

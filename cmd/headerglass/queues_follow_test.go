@@ -210,6 +210,7 @@ func TestNodeCompatCommandsUseTheTraceWithoutTheManagementAPI(t *testing.T) {
 }
 
 func TestNodeQueuesFromThePageAreNotHeld(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	w, end := a.follow(a.url, "--management", a.management)

@@ -12,6 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
@@ -257,6 +258,7 @@ func TestNodeFailuresWithoutATimeDoNotRise(t *testing.T) {
 }
 
 func TestNodeTheChartAndTheMarkFit(t *testing.T) {
+	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.put("", "q", 0, 1, func(m *amqp.Publishing) { m.Timestamp = time.Now().Add(-50 * time.Hour) })
 	a.put("", "q", 1, 3)

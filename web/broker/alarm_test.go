@@ -6,12 +6,14 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // TestNodeMemoryAlarm: a node that is short of memory blocks who publishes. An explorer publishes
 // nothing, so RabbitMQ neither blocks it nor tells it: it goes on reading, which is what relieves
 // the node.
 func TestNodeMemoryAlarm(t *testing.T) {
+	testtier.Exhaustive(t)
 	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 200)

@@ -78,6 +78,7 @@ func TestNodeWarningStaysAwayAfterTraceOn(t *testing.T) {
 }
 
 func TestVersion4MessagesOfAnAMQP1PublisherAreMissed(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	c := dialNode(t, node4)
 	r, w := c.followWorker(t)

@@ -8,10 +8,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // Nodes of the installed RabbitMQ are started, killed and restarted by the tests of package broker.
 func TestNodeStartsKillsAndRestarts(t *testing.T) {
+	testtier.Exhaustive(t)
 	version := cmp.Or(Version(os.Getenv(BrokerEnv)), Version4)
 	Require(t, version)
 	began := time.Now()
