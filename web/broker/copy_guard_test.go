@@ -50,6 +50,15 @@ func (c *client) untilCopyParts(t *testing.T, want string) {
 	eventually.Equal(t, patience, "the parts of copies", func() string { return c.copyParts(t) }, want)
 }
 
+// untilCopyIsRead outlasts the exclusive queue with which a copy begins if the API is slow.
+func (c *client) untilCopyIsRead(t *testing.T, r *running, parts string) {
+	t.Helper()
+	r.untilStatus(t, "a copy of that kind is read", func(s source.Status) bool {
+		return s.State == source.Consuming && management.IsCopyName(s.Queue) == (parts != exclusiveCopy)
+	})
+	c.untilCopyParts(t, parts)
+}
+
 func TestNodeCompatACopyIsAsSafeAsItsBrokerAllows(t *testing.T) {
 	t.Parallel()
 	permitted := func(pattern string) func(*testing.T, *client, *Config) {
@@ -87,8 +96,7 @@ func TestNodeCompatACopyIsAsSafeAsItsBrokerAllows(t *testing.T) {
 			tc.arrange(t, c, &cfg)
 
 			r := run(t, cfg)
-			r.untilState(t, source.Consuming)
-			c.untilCopyParts(t, tc.want)
+			c.untilCopyIsRead(t, r, tc.want)
 			sent := c.publish(t, "events", "k", 0, 5)
 			must(t, r.stop(t))
 			sameMessages(t, "the copy", r.bodies(), sent)
@@ -215,8 +223,7 @@ func TestNodeCompatFederationGetsNoExchangeOfOurs(t *testing.T) {
 	c.policy(t, "policies", `^(?!amq\.)`, "exchanges", map[string]any{"federation-upstream-set": "all"})
 
 	r := run(t, c.queueCopy("q"))
-	r.untilState(t, source.Consuming)
-	c.untilCopyParts(t, namedCopy)
+	c.untilCopyIsRead(t, r, namedCopy)
 	c.publish(t, "events", "k", 0, 1)
 	r.untilStored(t, 1)
 }
