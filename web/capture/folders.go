@@ -44,8 +44,9 @@ type folder struct{ message, header, table, body *entry }
 // source is what a folder's name has before the sequence number.
 func (d *folder) source() string { return strings.TrimRight(path.Dir(d.header.name), "0123456789") }
 
-// lacksHeader reports whether skipping the folder would lose a message.
-func (d *folder) lacksHeader() bool { return d.message != nil && d.header == nil }
+// lacksHeader reports whether skipping the folder would lose a message. An export writes both other files, while one
+// alone may be a stray download.
+func (d *folder) lacksHeader() bool { return d.message != nil && d.body != nil && d.header == nil }
 
 // sortFolders puts the messages of each source into the order of their numbers. Messages of different
 // sources keep their places among each other. It returns how many sources there are.

@@ -55,7 +55,7 @@ func TestFolders(t *testing.T) {
 		zipFile{"000007/body.bin", strings.NewReader("1234")},
 		zipFile{"export/000008/content-header.bin", header(3)},
 		zipFile{"notes.txt", strings.NewReader("see 7")},
-		zipFile{"downloads/body.bin", strings.NewReader("no content header, no message")},
+		zipFile{"000009/message.json", strings.NewReader("no content header, no message")},
 	))
 	if len(got) != 2 {
 		t.Fatalf("%d messages", len(got))
@@ -105,7 +105,7 @@ func TestFoldersThatCannotBeRead(t *testing.T) {
 	}{
 		"cut off":           {whole[:len(whole)-30], 0, "not a valid zip file"},
 		"without messages":  {zipOf(t, zipFile{"a.txt", strings.NewReader("x")}), 0, "no content-header.bin in the zip"},
-		"a missing header":  {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"2/message.json", strings.NewReader(facts)}), 0, "2/message.json: its content-header.bin is missing"},
+		"a missing header":  {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"2/message.json", strings.NewReader(facts)}, zipFile{"2/body.bin", strings.NewReader("1234")}), 0, "2/message.json: its content-header.bin is missing"},
 		"damaged":           {damaged, 1, "2/message.json: "},
 		"facts of no JSON":  {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"2/content-header.bin", header(0)}, zipFile{"2/message.json", strings.NewReader("{")}), 1, "2/message.json: unexpected EOF"},
 		"a time of nothing": {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"1/message.json", strings.NewReader(`{"received":"0001-01-01T00:00:00Z"}`)}), 0, "1/message.json: received is missing"},
