@@ -69,10 +69,8 @@ func TestOrdinaryQueuesAreLegible(t *testing.T) {
 	}
 }
 
-// The number of messages is fixed, because the newest decide the columns. Some pages get $app_id as one of two automatic
-// columns, and "tenant IS NULL" leaves that blank, so the list rightly chooses anew.
 func TestTheDemosTenantsChangeNoColumn(t *testing.T) {
-	site := demo(t, "--single", "--rate", "50", "--messages", "200")
+	site := demo(t, "--single", "--rate", "50", "--messages", "0")
 	awaitStored(t, site, 200)
 
 	p := visit(t, site)

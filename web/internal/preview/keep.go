@@ -92,7 +92,10 @@ func (l *Layout) isMostlyBlank(messages []archive.Message) bool {
 			blank++
 		}
 	}
-	return l.digestFilter() != "" && len(messages) > 0 && blank > 0 && 2*blank >= automatic
+
+	// One blank column beside a filled one is no reason to move the others.
+	isWorthMoving := blank > 1 || (blank == 1 && automatic == 1)
+	return l.digestFilter() != "" && len(messages) > 0 && isWorthMoving && 2*blank >= automatic
 }
 
 // digestFilter is "" without a filter.
