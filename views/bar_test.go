@@ -22,6 +22,7 @@ import (
 // The filter's input offers names, by keyboard and pointer, and leaves alone what stands around the
 // word.
 func TestCompletion(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	open := `document.querySelector("#q").getAttribute("aria-expanded") === "true"`
@@ -55,6 +56,7 @@ func TestCompletion(t *testing.T) {
 
 // On a slow line, the response to the last letter comes after the arrow key.
 func TestCompletionKeepsTheChoiceUntilTheNextLetter(t *testing.T) {
+	testtier.Exhaustive(t)
 	const (
 		holdResponses = `{
 			const original = fetch;
@@ -145,6 +147,7 @@ func (b tab) waitAcross(expression string) {
 
 // A drag over the histogram asks for that time, whether there are bars in it or not.
 func TestBrush(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL+"/demo"), chromedp.WaitReady("#chart svg"))
@@ -176,6 +179,7 @@ func TestBrush(t *testing.T) {
 // The histogram, the values and the total follow the live feed, and an explorer that was started
 // again is noticed.
 func TestLiveTotalIsNeverOfAStaleNumber(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	b.do(chromedp.Navigate(fixtureServer(t, nil, nil).URL + "/filtered"))
 	total := viewtest.Render(t, listing.TotalOf(query.Count{Matched: 20_000, Complete: true}, 30_000, address.Links{}))
@@ -185,6 +189,7 @@ func TestLiveTotalIsNeverOfAStaleNumber(t *testing.T) {
 }
 
 func TestLiveSummary(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	feed := newFeed(t)
 	server := fixtureServer(t, feed.serve, feed.opens)

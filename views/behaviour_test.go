@@ -168,6 +168,7 @@ func (f *feedLine) rows(from, to uint64, skipped int) {
 }
 
 func TestLiveFeed(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	feed := newFeed(t)
 	server := fixtureServer(t, feed.serve, feed.opens)

@@ -218,6 +218,7 @@ func TestMarks(t *testing.T) {
 
 // A link inside the inspector replaces it, and the focus stays where it was.
 func TestFocusStaysInPlace(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#hex b"))

@@ -6,12 +6,14 @@ import (
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // What a reader sets with the pointer is kept in the browser: the width of a column,
 // and a moment to look back to.
 func TestSettingsOfThePointerAreKept(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#rows a[tabindex='0']"))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
@@ -24,6 +25,7 @@ func (b tab) click(selector string) {
 // A search that took longer than a page may goes on by itself, rests when it is told to, and ends
 // where the page is full. Only then is the rest counted, or the search would have to wait for that.
 func TestSearchGoesOn(t *testing.T) {
+	testtier.Exhaustive(t)
 	assets, err := static.New()
 	if err != nil {
 		t.Fatal(err)

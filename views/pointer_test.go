@@ -52,6 +52,7 @@ func (b tab) middle(selector string) (x, y float64) {
 
 // While the mouse aims at a row no rows come, and a click opens the row that was pressed.
 func TestRowsHoldStill(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	feed := newFeed(t)
 	server := fixtureServer(t, feed.serve, feed.opens)
@@ -93,6 +94,7 @@ func TestRowsHoldStill(t *testing.T) {
 // Below the width for two columns a message opens by a tap on any part of its row, and is what is
 // seen.
 func TestNarrow(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 375, 760)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL + "/list"))
@@ -153,6 +155,7 @@ func TestNamesHaveVerbs(t *testing.T) {
 
 // The names that hold what is typed are left, also after the names are drawn again.
 func TestNamesAreLookedThrough(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	feed := newFeed(t)
 	server := fixtureServer(t, feed.serve, feed.opens)
@@ -172,6 +175,7 @@ func TestNamesAreLookedThrough(t *testing.T) {
 
 // A press that comes between new counts and the next frame meets the link that was seen there.
 func TestNamesCanBePressedWhileDrawnAgain(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 500)
 	feed := newFeed(t)
 	server := fixtureServer(t, feed.serve, feed.opens)
@@ -383,6 +387,7 @@ func TestPagesFollow(t *testing.T) {
 
 // A key that leads to another page takes the focus along: to the same name, or into the list.
 func TestFocusFollowsVerbs(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL + "/list"))

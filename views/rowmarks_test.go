@@ -4,10 +4,13 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // The column of the marks is narrow if the first rows have none, and the label of a later one is only for screen readers.
 func TestAMarkThatArrivesDoesNotWidenTheList(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1280, 800)
 	feed := newFeed(t)
 	server := fixtureServer(t, feed.serve, feed.opens)

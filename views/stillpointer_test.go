@@ -41,6 +41,7 @@ func TestSelectionStaysDescribedWhenThePageShifts(t *testing.T) {
 }
 
 func TestHighlightFollowsTheWheel(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := newTab(t, 1440, 500)
 	b.do(chromedp.Navigate(fixtureServer(t, silent, nil).URL + "/m/12338?tab=raw"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)

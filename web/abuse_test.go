@@ -438,7 +438,7 @@ func TestFilterAbuse(t *testing.T) {
 // Many slow scans at once: as many run as may, the rest is told to come back,
 // pages that scan nothing stay quick, and who leaves costs nothing any more.
 func TestConcurrentScans(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	f := newFixture(t, func(c *Config, _ *archiveConfig) {
 		c.Now, c.QueryBudget, c.MaxQueries = time.Now, 3*time.Second, 2
 	})

@@ -52,6 +52,7 @@ func awaitScript(t *testing.T, ctx context.Context, name string) {
 }
 
 func TestBrowserSortingAndPagingLeaveTheColumnsInPlace(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx := openOnLaptop(t, driftingQueue(t), "/")
 	want := evaluateIn[string](t, ctx, headPlaces)
 	check := func(after string) {
@@ -79,6 +80,7 @@ func TestBrowserSortingAndPagingLeaveTheColumnsInPlace(t *testing.T) {
 }
 
 func TestBrowserTheListOfACauseStaysInView(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := newCause(t)
 	f.addFailures(40, time.Second, castStack, true)
 	ctx := openOnLaptop(t, f, f.get("/failures").link("cause"))
@@ -96,6 +98,7 @@ func TestBrowserTheListOfACauseStaysInView(t *testing.T) {
 }
 
 func TestBrowserAddingAColumnChangesNoOtherCell(t *testing.T) {
+	testtier.Exhaustive(t)
 	// Each cell as its markup and width, by column. The body takes what is left, so it only has to stay in view.
 	// A column that has grown into spare room gives that back, and keeps its own steps.
 	const cells = `Object.fromEntries([...document.querySelectorAll(".rows th.col")].filter((head) => head.offsetWidth).map((head) => [
@@ -126,6 +129,7 @@ func TestBrowserAddingAColumnChangesNoOtherCell(t *testing.T) {
 }
 
 func TestBrowserAFullListScrollsForOneMoreColumn(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := newFixture(t)
 	for i := range 50 {
 		long := strings.Repeat(nth(i, "x", "y"), 28)

@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
@@ -100,6 +101,7 @@ func hardToCopy() []message {
 }
 
 func TestBrowserCopiesWhatIsShown(t *testing.T) {
+	testtier.Exhaustive(t)
 	const seed = 1
 
 	messages := hardToCopy()

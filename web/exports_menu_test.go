@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
@@ -54,6 +55,7 @@ func TestTheExportMenuNamesTheLimitOfAFormat(t *testing.T) {
 }
 
 func TestBrowserExportMenuNamesALimitThatArrivalsReach(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := limitedExports(t, "a")
 	ctx := openOnLaptop(t, f, "/?view=list")
 	const note = `document.querySelector("#export-note").textContent`

@@ -32,6 +32,7 @@ func openOnLaptop(t *testing.T, f *fixture, path string) context.Context {
 }
 
 func TestBrowserArrivalsThatDifferLookDifferent(t *testing.T) {
+	testtier.Exhaustive(t)
 	const day = 24 * 60 * 60
 	sent := func(days uint64, tenant string, i int) message {
 		stamp := wire.Property{Name: "timestamp", Raw: binary.BigEndian.AppendUint64(nil, 1767607200+days*day)}

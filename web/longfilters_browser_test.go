@@ -7,11 +7,13 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 func TestBrowserAddressOfALongFilterOutlivesARestart(t *testing.T) {
+	testtier.Exhaustive(t)
 	var messages []message
 	var ids []string
 	for i := range 9 {

@@ -14,7 +14,7 @@ import (
 // A long filter stands on a page in its field and nowhere else; links name it by its key, and lead
 // to where it would.
 func TestLongFiltersStandOnce(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	f := newFixture(t)
 	f.fill(1200)
 	filter := "EXISTS(tenant) AND tenant <> '" + strings.Repeat("é", 4900) + "'"

@@ -185,6 +185,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 }
 
 func TestBrowserSummaryCutsNoPart(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := fixtureWith(t, []message{{key: "order.paid", props: textProperty("app_id", "the-checkout-service-of-the-northern-shop")}})
 	ctx := openOnLaptop(t, f, "/m/1")
 	const parts = `[...document.querySelector(".origin").children].map((part) => {

@@ -107,6 +107,7 @@ func TestBrowserKeysBesideAnOpenMessage(t *testing.T) {
 }
 
 func TestBrowserAWholeRowOpensInANewTab(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx, _ := startAt1280x800(t, fixtureWith(t, messagesOfEverySize()))
 	awaitScript(t, ctx, "newtab")
 
@@ -136,6 +137,7 @@ func TestBrowserAWholeRowOpensInANewTab(t *testing.T) {
 }
 
 func TestBrowserFollowIsAmongTheToolsOfAnID(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx, load := startAt1280x800(t, fixtureWith(t, []message{{props: textProperty("message_id", generatedID(1))}}))
 	load("/m/1")
 

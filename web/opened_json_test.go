@@ -16,6 +16,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -110,6 +111,7 @@ func TestLongJSONHasToolsAsFarAsItIsShown(t *testing.T) {
 }
 
 func TestBrowserJSONSelectsAndCopiesAsItWasSent(t *testing.T) {
+	testtier.Exhaustive(t)
 	var want bytes.Buffer
 	if err := json.Indent(&want, []byte(awkwardJSON), "", "  "); err != nil {
 		t.Fatal(err)

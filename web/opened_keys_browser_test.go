@@ -9,10 +9,12 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 func TestBrowserEnterOnATabMovesTheFocusToItsSection(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := fixtureWith(t, []message{{headers: table("tenant", "acme"), props: textProperty("type", "t"), body: []byte(`{"id":1}`)}})
 	ctx := openOnLaptop(t, f, "/m/1")
 	enter := func(tab string) browserStep {
@@ -31,6 +33,7 @@ func TestBrowserEnterOnATabMovesTheFocusToItsSection(t *testing.T) {
 }
 
 func TestBrowserADownloadOfABodyThatHasLeftSpareMemorySaysWhy(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := withSpareBodies(t)
 	f.addBodies(1, 1<<20)
 	ctx := openOnLaptop(t, f, "/m/1?view=full")
@@ -46,6 +49,7 @@ func TestBrowserADownloadOfABodyThatHasLeftSpareMemorySaysWhy(t *testing.T) {
 }
 
 func TestBrowserADownloadOfAnEvictedMessageSaysWhy(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := fixtureWith(t, []message{{headers: table("tenant", "acme")}}, func(_ *Config, a *archive.Config) { a.MaxBytes = 1 << 20 })
 	ctx := openOnLaptop(t, f, "/m/1?view=full")
 	if _, err := browsertest.Downloads(ctx, t.TempDir()); err != nil {

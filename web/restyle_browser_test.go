@@ -11,11 +11,13 @@ import (
 	"github.com/chromedp/cdproto/tracing"
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // One careless :has() anywhere in the style sheets makes each arrival restyle the whole page. See app.css.
 func TestBrowserANewRowRestylesFewElements(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx, cancel := context.WithTimeout(browsertest.Start(t), 5*time.Minute)
 	defer cancel()
 	f := newFixture(t)

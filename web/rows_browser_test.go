@@ -77,6 +77,7 @@ func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
 }
 
 func TestBrowserOpenRowStaysWhenAColumnIsAdded(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := newFixture(t)
 	for i := range 50 {
 		f.add(springMessage(i))

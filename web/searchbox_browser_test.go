@@ -125,6 +125,7 @@ func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
 }
 
 func TestBrowserFocusesTheOnlyQueueFound(t *testing.T) {
+	testtier.Exhaustive(t)
 	f := picking(t, &fakePicker{})
 	f.cfg.Overview = &largeBroker{}
 	ctx := openOnLaptop(t, f, "/queues?name=q499")

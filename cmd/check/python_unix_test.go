@@ -11,7 +11,7 @@ import (
 )
 
 func TestLakeIsLeftOutWithoutPyPI(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	fakePrograms(t, nil) // for its empty cache
 	t.Setenv("PIP_NO_INDEX", "1")
 

@@ -155,6 +155,7 @@ func TestNodeCompareLiveWhereTheKeyLeadsToTwoQueues(t *testing.T) {
 }
 
 func TestNodeCompareLiveSaysWhyNot(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ queue, management, want string }{
 		"no API":          {"orders", "off", "without the management API"},
@@ -189,6 +190,7 @@ func TestCompareLiveNeedsTheRightToOpenASource(t *testing.T) {
 
 // On a slow link the copy is seen between removing its bindings and closing its connection.
 func TestNodeCompareLiveEndsWithoutErrorOnASlowLink(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	q := startBusyQueue(t, nil, nil)
 	defer q.keepOrdering()()

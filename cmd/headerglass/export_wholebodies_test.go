@@ -203,6 +203,7 @@ func TestNodeWholeBodiesInAHistoryAndItsReplays(t *testing.T) {
 }
 
 func TestNodeTheExportMenuSaysWhatIsCut(t *testing.T) {
+	testtier.Exhaustive(t)
 	bodies := seededBodies(10, 1<<20, 3<<20, 1<<20, 1<<20)
 	q := startBusyQueue(t, nil, nil)
 	user := q.explore("orders", "--management", q.management, "--memory", "8MiB", "--allow-actions", "--journal", t.TempDir())

@@ -91,6 +91,7 @@ func (a *actingOn) plantIncidents(now time.Time, n int) {
 }
 
 func TestNodeExplanationsAreTheSameHoweverAsked(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	const n = 4000
 	a, now := startActing(t, sharedNode.Node(t)), time.Now()

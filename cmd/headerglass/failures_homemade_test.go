@@ -11,6 +11,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
@@ -58,6 +59,7 @@ func TestNodeHomeMadeFailuresAreRedriven(t *testing.T) {
 }
 
 func TestNodeSmallCausesShareARow(t *testing.T) {
+	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.queue("parked", nil)
 	fail := func(n int, text string) {

@@ -215,8 +215,8 @@ func (w *pathWorld) tryInFlags(c pathCase) {
 }
 
 func TestEveryFrontEndNamesAnAbsentPath(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
-	testtier.Long(t)
 
 	for seed := range testtier.Pick[uint64](1, 3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

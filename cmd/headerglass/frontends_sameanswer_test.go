@@ -101,7 +101,7 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 }
 
 func TestNodeEveryWayOfFollowingGivesTheSameAnswer(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	drained := newSameAnswer(t, rand.New(rand.NewPCG(44, 0)), "", "lenient") // #nosec G404 -- a seeded test
 	drained.compare(drained.explorerFrontEnds()[0])

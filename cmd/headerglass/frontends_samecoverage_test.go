@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // expectCoverage asks every front end of an explorer whether its answer is complete. why is empty if it must be.
@@ -39,6 +41,7 @@ func expectCoverage(t *testing.T, site, why string) {
 }
 
 func TestNodeEveryFrontEndGivesTheSameCoverage(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		flags         []string
@@ -121,6 +124,7 @@ func TestNodeCompatQueuesAreReadAgainWhereThatIsHarmless(t *testing.T) {
 }
 
 func TestNodeAQueueFromThePageResumesAfterItsTime(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.put("", "q", 0, 3)

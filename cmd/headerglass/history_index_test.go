@@ -103,7 +103,7 @@ func serveOnSteppingClock(t *testing.T, dir string, step time.Duration) (site st
 
 // A short id may be a part of longer words, so the scan goes on, but what the index finds is shown at once.
 func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	// The lookup's 100 ms are enough for every segment, and the 2 ms of the scan after it are not.
 	const step = 250 * time.Microsecond

@@ -1,9 +1,14 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
+)
 
 // Escape comes at the first moment after the message has been put in its place.
 func TestNodeAMessageThatIsClosedAsItArrivesStaysClosed(t *testing.T) {
+	testtier.Exhaustive(t)
 	_, site := serveFailedOrders(t)
 	u := visitList(t, site, "")
 	u.use(rowCell(1))

@@ -607,6 +607,7 @@ func checkHistoryOfLists(u *listUser) {
 }
 
 func TestNodeNewValuesAppearUnderARestingPointer(t *testing.T) {
+	testtier.Exhaustive(t)
 	a, site := serveFailedOrders(t)
 	awaitCopy(t, site)
 	u := visitList(t, site, "")

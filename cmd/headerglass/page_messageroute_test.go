@@ -73,7 +73,7 @@ func TestNodeCompatRouteOfAMessage(t *testing.T) {
 }
 
 func TestDemoShowsAMissByType(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	site := demoOfFive(t, "--messages", "1")
 	awaitStored(t, site, 100)
 	p := visit(t, site)

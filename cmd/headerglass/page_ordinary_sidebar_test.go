@@ -175,6 +175,7 @@ func checkBodyCloses(p *newcomer) {
 }
 
 func TestNodeTheFirstBodiesOpenTheirFields(t *testing.T) {
+	testtier.Exhaustive(t)
 	q := startBusyQueue(t, nil, nil)
 	p := q.explore("orders", "--management", q.management)
 	p.resize(1280)

@@ -70,6 +70,7 @@ func TestOrdinaryQueuesAreLegible(t *testing.T) {
 }
 
 func TestTheDemosTenantsChangeNoColumn(t *testing.T) {
+	testtier.Exhaustive(t)
 	site := demo(t, "--single", "--rate", "50", "--messages", "0")
 	awaitStored(t, site, 200)
 

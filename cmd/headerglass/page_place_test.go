@@ -126,7 +126,7 @@ func TestPlaceIsKeptWhilePaused(t *testing.T) {
 }
 
 func TestPlaceIsKeptOnAPhone(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "500", 390, 100)
 	p.runScript("scrollTo(0, 400)")
 	p.reads("#pill", "new")
@@ -152,6 +152,7 @@ func (p *newcomer) leaveBy(script string) {
 }
 
 func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "200", 1280, 50)
 	p.find("tenant = acme")
 	p.reads("#total", " of ")
@@ -168,6 +169,7 @@ func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
 }
 
 func TestTheBoxKeepsItsWidthWhileTheRateChanges(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "200", 1280, 5)
 	p.reads("#status .rate", "/s")
 
@@ -187,6 +189,7 @@ func TestTheBoxKeepsItsWidthWhileTheRateChanges(t *testing.T) {
 }
 
 func TestAnInvalidFilterGoesWithItsError(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "200", 1280, 5)
 	for _, link := range []string{"Back to the list", "Raw"} {
 		p.open("/m/3?q=tenant+%3D+%28")
@@ -197,6 +200,7 @@ func TestAnInvalidFilterGoesWithItsError(t *testing.T) {
 }
 
 func TestTheListStaysAfterAMessageIsClosed(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "200", 1280, 50)
 	p.openFirstRow()
 	position := eval[string](t, p.ctx, listPosition)
@@ -210,6 +214,7 @@ func TestTheListStaysAfterAMessageIsClosed(t *testing.T) {
 }
 
 func TestARowThatComesAfterItsMessageIsMarked(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "1", 1280, 2)
 	seq := p.openFirstRow()
 	p.reads("#pill:not([hidden])", "new")
@@ -223,6 +228,7 @@ func TestARowThatComesAfterItsMessageIsMarked(t *testing.T) {
 }
 
 func TestBackReopensTheMessageThatAPageCameWith(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := watchDemo(t, "200", 1280, 5)
 	p.open("/m/3")
 	p.hitAmong("#close", "Back")
@@ -232,6 +238,7 @@ func TestBackReopensTheMessageThatAPageCameWith(t *testing.T) {
 }
 
 func TestTheNextMessageKeepsOrderAndScroll(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := visitRestartable(t, startQueuesToOpen(t))
 	p.click("errors")
 	p.open("/s/errors/?q=rbs2-msg-id")
@@ -250,6 +257,7 @@ func TestTheNextMessageKeepsOrderAndScroll(t *testing.T) {
 }
 
 func TestAnOpenedQueueOutlivesARestart(t *testing.T) {
+	testtier.Exhaustive(t)
 	x := startQueuesToOpen(t)
 	p := visitRestartable(t, x)
 	p.click("orders")
@@ -316,6 +324,7 @@ func TestEachQueueKeepsItsColumns(t *testing.T) {
 }
 
 func TestAListThatOpensEmptyFitsTheTimesOfItsFirstMessages(t *testing.T) {
+	testtier.Exhaustive(t)
 	x := startQueuesToOpen(t)
 	p := visitRestartable(t, x)
 	p.open("/queues?look=empty")
@@ -329,6 +338,7 @@ func TestAListThatOpensEmptyFitsTheTimesOfItsFirstMessages(t *testing.T) {
 }
 
 func TestAQueueThatIsClosedElsewhereOffersToOpenAgain(t *testing.T) {
+	testtier.Exhaustive(t)
 	x := startQueuesToOpen(t)
 	p := visitRestartable(t, x)
 	p.click("orders")

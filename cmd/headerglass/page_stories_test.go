@@ -169,6 +169,7 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 }
 
 func TestNodeQueueIsNamedWithoutTheManagementAPI(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := startPublishing(t)
 	p.fill(t, "named", false, nil, 3)
 	site, end := startPicking(t, p.url, "--management", "off")

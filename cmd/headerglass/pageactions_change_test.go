@@ -126,6 +126,7 @@ func TestNodeAnEditedPlanMustBeMadeAgain(t *testing.T) {
 
 // A browser may scroll to the refusal as soon as it has its start tag, and at most to the end of what it has then.
 func TestNodeARefusalShowsButtonsThatArriveAfterIt(t *testing.T) {
+	testtier.Exhaustive(t)
 	w, user, end := startWithDeadLetters(t)
 	defer end()
 	user.click("Rejected in orders")

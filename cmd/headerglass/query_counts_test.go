@@ -6,10 +6,13 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // A frequent cause comes after more rare ones than a table holds, and some bodies cannot be read.
 func TestNodeQueryCountsFrequentCausesAndUnreadableValues(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	const (
 		queue      = "counts.dlq"

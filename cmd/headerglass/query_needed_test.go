@@ -15,7 +15,7 @@ import (
 )
 
 func TestALimitStopsReadingASingleFile(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	dir := t.TempDir()
 	lines := strings.Repeat(demoLines(1, 500, 0), 9)

@@ -18,7 +18,7 @@ import (
 )
 
 func TestATypedSearchFindsArrivalsInTheirBodies(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	endpoint, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
 	noError(t, err)
 	defer func() { noError(t, endpoint.Close()) }()

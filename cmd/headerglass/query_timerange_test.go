@@ -14,6 +14,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // putAged publishes a message of each age in hours. Every third has its timestamp in milliseconds. Each is half an hour
@@ -32,6 +34,7 @@ func (a *actingOn) putAged(queue string, hours ...int) {
 }
 
 func TestNodeEverySpellingOfATimeRangeSelectsTheSame(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	r := rand.New(rand.NewPCG(96, 0)) // #nosec G404 -- a seeded test
 	ages := r.Perm(40 * 24)[:30]
@@ -92,6 +95,7 @@ func TestNodeEverySpellingOfATimeRangeSelectsTheSame(t *testing.T) {
 }
 
 func TestNodeThePageCorrectsABareDuration(t *testing.T) {
+	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.putAged("dlq", 1, 29*24, 31*24, 40*24)
 	w, end := a.follow(a.url, "dlq", "--watch", "old=$timestamp < 30d")

@@ -127,6 +127,7 @@ func expectNewCauses(t *testing.T, site string, want int) {
 }
 
 func TestNodeABacklogHasNoNewCause(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	start := func(t *testing.T) *actingOn {
 		t.Parallel()

@@ -77,6 +77,7 @@ func expectNoTime(t *testing.T, site, path string, want int) (page string) {
 }
 
 func TestNodeABacklogWithoutTimesHasNoRise(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.putEvenTraffic(1200)
@@ -130,6 +131,7 @@ func TestNodeABacklogWithoutTimesHasNoRise(t *testing.T) {
 }
 
 func TestNodeOnlyWaitingMessagesHaveNoTime(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	start := func(t *testing.T, args amqp.Table, n int) *actingOn {
 		t.Parallel()

@@ -288,6 +288,7 @@ func TestNodeAnExplicitPickStaysInItsVHost(t *testing.T) {
 }
 
 func TestNodeANewCauseIsAnnouncedOnce(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.service("a", "a.dlq", nil, 2, 0)

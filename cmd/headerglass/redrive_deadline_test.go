@@ -189,6 +189,7 @@ func TestNodeCompatDeletingAnOverdueTaskFreesAQuorumQueue(t *testing.T) {
 }
 
 func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {
+	testtier.Exhaustive(t)
 	const offer = "Plan again without the deadline"
 
 	a := startActing(t, sharedNode.Node(t))

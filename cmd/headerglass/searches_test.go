@@ -12,6 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
@@ -65,6 +66,7 @@ func expectSearching(t *testing.T, site string) {
 }
 
 func TestNodeExplorerIsUnreadyUntilItsSearchSucceeds(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		flags []string
@@ -104,6 +106,7 @@ func TestNodeExplorerIsUnreadyUntilItsSearchSucceeds(t *testing.T) {
 }
 
 func TestNodeOpenListShowsWhatASearchFindsLater(t *testing.T) {
+	testtier.Exhaustive(t)
 	p := startPublishing(t)
 	p.fill(t, "orders.dlq", false, nil, 3)
 	management, on := switchedAPI(t, p.management)

@@ -15,7 +15,7 @@
 //   - A test that starts a broker, a browser or another program declares nothing either, because helpers such as
 //     programs.Need call Long for it. The gate has only RabbitMQ 4.2 and Chromium, and leaves other programs to -all.
 //   - A test that boots a cluster, kills headerglass at many moments or visits every page calls [Exhaustive]. So does
-//     one that drives a browser for more than about 8 seconds, unless it is a journey or guards data or a secret.
+//     one that drives a browser or takes more than about 10 seconds, unless it is a journey or guards data or a secret.
 //   - A test with many seeds or generated cases gets their number from [Pick], or the cases from [Sample].
 //   - A test that does one of the user's main jobs from start to end calls [Journey]. Put it into cmd/headerglass, and
 //     use that package's sharedNode and sharedBrowser instead of starting another RabbitMQ or Chromium. A journey must

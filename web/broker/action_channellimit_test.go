@@ -8,6 +8,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
@@ -59,6 +60,7 @@ func (u *exhaustedUser) connectionsMade() int {
 }
 
 func TestNodeCompatRouterWaitsForAChannel(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	route := action.Route{Queue: "q", InFlight: 1}
 	for name, test := range map[string]struct {

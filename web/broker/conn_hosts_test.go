@@ -104,6 +104,7 @@ func TestNodeRequestsAndConnectionsOfManyQueues(t *testing.T) {
 }
 
 func TestNodeCompatSourcesShareConnections(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	c := newClient(t)
 	cfg := c.subscribed(t, nil)
@@ -139,6 +140,7 @@ func TestNodeCompatSourcesShareConnections(t *testing.T) {
 }
 
 func TestNodeCompatQueuesAreReadAtTheConnectionLimit(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for _, limit := range []int{1, 2} {
 		t.Run(fmt.Sprint(limit), func(t *testing.T) {

@@ -206,6 +206,7 @@ func troubledNeighbours() []neighbour {
 }
 
 func TestNodeQuietSourceBesideTroubledNeighbours(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for name, quota := range map[string]struct {
 		limits map[string]int

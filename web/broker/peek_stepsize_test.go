@@ -180,6 +180,7 @@ func TestNodeCompatReadingIsBoundedInBytes(t *testing.T) {
 
 // One message takes longer than any of the timeouts.
 func TestNodeReadingOverASlowLink(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for way, size := range map[string]int{"snapshot": 400_000, "action": 1_000_000} {
 		t.Run(way, func(t *testing.T) {

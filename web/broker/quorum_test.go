@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestNodeCompatQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
@@ -61,6 +62,7 @@ func TestNodeCompatManagementTellsTypeAndLimit(t *testing.T) {
 // TestNodeCompatConsumerTimeout: the broker takes back what is held for too long; that has words of its
 // own, and nothing is shown twice.
 func TestNodeCompatConsumerTimeout(t *testing.T) {
+	testtier.Exhaustive(t)
 	c := newClient(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 20)

@@ -89,7 +89,7 @@ func noise(s *History, random *rand.ChaCha8, n, names, size int) *Record {
 // TestTheBoundHoldsWhileFilesAreSealed: a sealed file and the log whose place it takes have room
 // together, whatever is in them, and most of the bound is used.
 func TestTheBoundHoldsWhileFilesAreSealed(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	for _, tc := range []struct {
 		name              string
 		names, size, each int

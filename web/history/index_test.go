@@ -187,7 +187,7 @@ func sectionsIn(t *testing.T, dir string) (all []byte, firsts []uint64) {
 
 // A history spends most of its life at its size limit.
 func TestIndexAtTheSizeLimit(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	for name, c := range map[string]struct{ drop, earlier, shared, indexed bool }{
 		"new messages":               {drop: true, indexed: true},
 		"beside another source":      {drop: true, shared: true, indexed: true},

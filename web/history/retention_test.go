@@ -237,7 +237,7 @@ func TestRetention_OldPartOfTheTailExpires(t *testing.T) {
 }
 
 func TestBudget_IsSharedByNeed(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	root, budget := t.TempDir(), new(Budget)
 	var all []*started
 	join := func(mode source.Mode) *started {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func int8Header(n int8) func(*encode.Encoder, string) {
@@ -174,6 +175,7 @@ func TestShared_ADayThatACauseSharesIsShown(t *testing.T) {
 
 // Filters take many values for equal that differ in a body, and see only the first member of a name.
 func TestShared_EachCountInABodyIsWhatItsFilterSelects(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	values := []string{
 		`3`, `3.0`, `30e-1`, `"3"`, `"\u0033"`, `["3"]`, `{"a.b":3,"":{"c":"3"}}`, `"{\"a.b\":3}"`, `0`, `-0`, `-0.0`, `1.50`, `1.5`, `1e400`,

@@ -84,7 +84,7 @@ func TestExplain_KindsOfCauses(t *testing.T) {
 }
 
 func TestExplain_OneCauseInManyGroups(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	e := newEstate(3, threeDays)
 	for i := range 8 {
@@ -150,7 +150,7 @@ func TestExplain_Silence(t *testing.T) {
 }
 
 func TestExplain_WithoutAPast(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	e := newEstate(6, threeDays)
 	e.add("q", 600, 0, 1, thrown("old"))
@@ -178,7 +178,7 @@ func TestExplain_WithoutAPast(t *testing.T) {
 }
 
 func TestExplain_ASampleGivesTheSameAnswerEachTime(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 	t.Parallel()
 	e := newEstate(7, threeDays)
 	e.add("q", 9000, 0, 1)

@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -199,6 +200,7 @@ func surroundings() []string {
 
 // The labels of the typed filters are model-labelled.
 func TestTypedMistakesGetAnOfferThatSelectsWhatWasMeant(t *testing.T) {
+	testtier.Exhaustive(t)
 	s := newShop(t)
 	for line := range strings.Lines(strings.TrimSpace(typedMistakes)) {
 		typed, meant, _ := strings.Cut(line, "=>")
