@@ -132,6 +132,7 @@ func (w *changingWorld) awaitReturns(id string, want returnFigures) {
 }
 
 func TestNodeTheResultOfARedriveStaysCurrent(t *testing.T) {
+	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.deadLetters(30, nil)
 	w, end := a.follow(a.url, "dlq", "--management", a.management, "--redact", "raw")
