@@ -50,14 +50,6 @@ func (a *actingOn) unlimitedQuorum() amqp.Table {
 	return amqp.Table{"x-queue-type": "quorum"}
 }
 
-func bodyRange(from, to int) string {
-	var bodies []string
-	for i := from; i < to; i++ {
-		bodies = append(bodies, fmt.Sprint(i))
-	}
-	return strings.Join(bodies, " ")
-}
-
 // countDLQ runs a query, and checks its exit code and its output.
 func (a *actingOn) countDLQ(env environment, want int, says string, risks ...string) {
 	a.t.Helper()

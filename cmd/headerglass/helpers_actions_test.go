@@ -379,3 +379,11 @@ func (a *actingOn) killWhen(queue string, reached func() bool, command, flags st
 func (a *actingOn) permit(user, configure, write, read string) {
 	a.node.Do(a.t, http.MethodPut, "permissions/"+a.vhost+"/"+user, map[string]any{"configure": configure, "write": write, "read": read})
 }
+
+func bodyRange(from, to int) string {
+	var bodies []string
+	for i := from; i < to; i++ {
+		bodies = append(bodies, fmt.Sprint(i))
+	}
+	return strings.Join(bodies, " ")
+}

@@ -288,3 +288,27 @@ func trialIsBlind(a *actingOn) {
 	a.untilWaiting(a.t, "q", 1)
 	a.act(exitOK, "redrive", "--queue|q|--all|--trial|1|--dry-run", fmt.Sprint("its retries took ", time.Minute))
 }
+
+// Each case waits for the broker's statistics and does little else, so all run at once.
+func TestNodeCompatTrials(t *testing.T) {
+	t.Parallel()
+	runAtOnce(t, map[string]func(*actingOn){
+		"passes":                 trialPasses,
+		"after a deadline":       deadlinePassesBeforeTheTrial,
+		"from a parking queue":   trialFromParking,
+		"in a prefetch buffer":   trialInAPrefetchBuffer,
+		"unseen without the API": trialWithoutTheAPI,
+		"back without the API":   trialComesBackWithoutTheAPI,
+		"after a lost policy":    trialAfterALostPolicy,
+		"never empty":            trialOnABusyQueue,
+		"the API fails once":     trialAfterAFailedRequest,
+		"the API fails at first": trialWithoutABaseline,
+		"circling":               trialCirclesInARetryQueue,
+		"beside other traffic":   trialBesideOtherTraffic,
+		"every target":           trialOfEveryTarget,
+		"an equal body arrives":  trialBesideAnEqualBody,
+		"the rest of one queue":  trialOffersTheRest,
+		"the rest of two queues": trialOffersTheRestOfSeveral,
+		"no rest":                trialLeavesNoRest,
+	})
+}

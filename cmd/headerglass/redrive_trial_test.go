@@ -20,30 +20,6 @@ import (
 
 const tryFive = "--all|--trial|5|--trial-wait|2s"
 
-// Each case waits for the broker's statistics and does little else, so all run at once.
-func TestNodeCompatTrials(t *testing.T) {
-	t.Parallel()
-	runAtOnce(t, map[string]func(*actingOn){
-		"passes":                 trialPasses,
-		"after a deadline":       deadlinePassesBeforeTheTrial,
-		"from a parking queue":   trialFromParking,
-		"in a prefetch buffer":   trialInAPrefetchBuffer,
-		"unseen without the API": trialWithoutTheAPI,
-		"back without the API":   trialComesBackWithoutTheAPI,
-		"after a lost policy":    trialAfterALostPolicy,
-		"never empty":            trialOnABusyQueue,
-		"the API fails once":     trialAfterAFailedRequest,
-		"the API fails at first": trialWithoutABaseline,
-		"circling":               trialCirclesInARetryQueue,
-		"beside other traffic":   trialBesideOtherTraffic,
-		"every target":           trialOfEveryTarget,
-		"an equal body arrives":  trialBesideAnEqualBody,
-		"the rest of one queue":  trialOffersTheRest,
-		"the rest of two queues": trialOffersTheRestOfSeveral,
-		"no rest":                trialLeavesNoRest,
-	})
-}
-
 func TestNodeCompatTrialsUnderDelayedRetry(t *testing.T) {
 	t.Parallel()
 	if a := startActing(t, sharedNode.Node(t)); !a.node.AtLeast(4, 3) {
