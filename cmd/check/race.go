@@ -23,6 +23,7 @@ func bulkTests() []string {
 		"TestHelpSpellsFlags", "TestManagementURLGetsTheCommand", "TestNodeExplanationsAreTheSame", "TestNodeQuery$",
 		"TestNodeDocumented", "TestUsageErrors", "TestWholeWordsComeBefore", "TestWrongConfig", "TestWrongViews",
 		"TestEveryFrontEndGivesTheSameAnswer", "TestRelease_StoredFilesOpenWhole",
+		"TestNodeALargeBodyGoesBack", "TestNodeTheLargestBodyComesBack",
 		// fieldtable
 		"TestColumnsAnswerAsReadingDoes", "TestIndexAnswersAsReadingDoes", "TestTruncatedAtEveryOctet", "TestValidAgreesWithAll",
 		"TestEndlessTables", "TestFrequentKeysAreListed", "TestMatchAgreesWithNaive", "TestStoredValuesEqualWhatTheyShow",
