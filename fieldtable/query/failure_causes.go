@@ -131,7 +131,7 @@ const (
 // it groups them by its values instead; a message whose value is unreadable, long, a table or an array is in none.
 func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (Causes, error) {
 	var all Causes
-	var causeless, undecided uint64
+	var causeless, undecided, lost uint64
 	found, err := tally[CauseGroup, *causeCounter]{
 		table: heavy.New(max(maxCauses, limit), func(into, from *CauseGroup) { into.Add(from) }),
 		newCollector: func(part int, table *heavy.Table[CauseGroup], columns archive.Columns) *causeCounter {
@@ -150,6 +150,7 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 			all.Ungrouped += c.ungrouped
 			causeless += c.causeless
 			undecided += c.undecided
+			lost += c.lost
 		},
 	}.run(ctx, p)
 	all.Groups = make(map[Cause]*CauseGroup, len(found.entries))
@@ -162,7 +163,7 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 	}
 	all.Other = all.Ungrouped + unlisted(all.Failed-causeless-all.Ungrouped, found.entries)
 	all.Truncated = causeless + undecided
-	all.Unrecorded = all.Matched - all.Failed - undecided
+	all.Unrecorded = all.Matched - all.Failed - undecided - lost
 	all.Explain = found.explain
 	return all, err
 }
@@ -180,11 +181,17 @@ type causeCounter struct {
 	ungrouped       uint64
 	// Of the messages with a truncated record, the causeless have failed, and the undecided may have.
 	causeless, undecided uint64
+	// Nobody knows whether the messages that a damaged disk has lost had failed.
+	lost uint64
 }
 
 // note counts the current message.
 func (c *causeCounter) note(s *Scratch) {
 	c.matched++
+	if s.message.Lost() {
+		c.lost++
+		return
+	}
 	if _, p := s.failure(); p != present {
 		if s.failed.reader.Truncated() {
 			c.undecided++

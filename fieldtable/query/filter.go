@@ -161,7 +161,7 @@ func (s *Scratch) tableState() presence {
 	switch {
 	case ok:
 		s.found = present
-	case s.message.Header().Flags()&wire.FlagHeaders != 0:
+	case s.message.Lost() || s.message.Header().Flags()&wire.FlagHeaders != 0:
 		s.found = unreadable
 	default:
 		s.found = absent
