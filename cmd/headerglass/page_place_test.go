@@ -237,6 +237,29 @@ func TestBackReopensTheMessageThatAPageCameWith(t *testing.T) {
 	p.showsMessage(3, "headers")
 }
 
+// A browser restores the fields of a page that it loads again. The next search would send a clock that nobody sees.
+func TestBackRestoresNoClockInAClosedMenu(t *testing.T) {
+	testtier.Exhaustive(t)
+	const isLoaded = `document.readyState === "complete" && !document.body.dataset.old`
+
+	p := watchDemo(t, "20", 1280, 5)
+	p.open("/failures?time=event")
+	p.runScript(`navigator.locks.request("no back-forward cache", () => new Promise(() => {})), null`)
+	do(t, p.ctx, "open the menu", browsertest.Click(".range:has(.presets) summary"))
+	do(t, p.ctx, "choose another clock", browsertest.SendKeys(".range [name=time]", "p"))
+	p.runScript(`document.body.dataset.old = true`)
+	do(t, p.ctx, "show it", browsertest.Click(".range .presets ~ button"))
+	p.awaitTrue("the next page is there", isLoaded)
+	p.hasParameter("time", "sent")
+
+	p.leaveBy("history.back()")
+	p.hasParameter("time", "event")
+	p.awaitTrue("the page is loaded again", isLoaded)
+	if got := awaited[string](t, p.ctx, "the clock", `document.querySelector(".range [name=time]").value`); got != "event" {
+		t.Errorf("the closed menu has the clock %q, want that of the address", got)
+	}
+}
+
 func TestTheNextMessageKeepsOrderAndScroll(t *testing.T) {
 	testtier.Exhaustive(t)
 	p := visitRestartable(t, startQueuesToOpen(t))
