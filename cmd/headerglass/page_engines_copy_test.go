@@ -256,6 +256,7 @@ func (j *engineJourney) copyCommands() {
 	site := j.explore("127.0.0.1", "held", "--mode", "peek")
 	awaitRead(j.t, site, 1)
 	j.Open(site + "/actions")
+	j.Await("the button has its script", `document.readyState`, "complete")
 	j.Click("#release", "")
 	j.PointAt("#released", "")
 	eventually.Equal(j.t, hangTimeout, "the command is copied", j.pasted, webdriver.Eval[string](j.Browser, command))
