@@ -23,7 +23,8 @@ func bulkTests() []string {
 		"TestHelpSpellsFlags", "TestManagementURLGetsTheCommand", "TestNodeExplanationsAreTheSame", "TestNodeQuery$",
 		"TestNodeDocumented", "TestUsageErrors", "TestWholeWordsComeBefore", "TestWrongConfig", "TestWrongViews",
 		"TestEveryFrontEndGivesTheSameAnswer", "TestRelease_StoredFilesOpenWhole",
-		"TestNodeALargeBodyGoesBack", "TestNodeTheLargestBodyComesBack",
+		"TestNodeALargeBodyGoesBack", "TestNodeTheLargestBodyComesBack", "TestEverydayQuestionsReadNoMessage",
+		"TestALimitStopsReadingASingleFile", "TestParquetAnswersAsJSONLinesDoes",
 		// fieldtable
 		"TestColumnsAnswerAsReadingDoes", "TestIndexAnswersAsReadingDoes", "TestTruncatedAtEveryOctet", "TestValidAgreesWithAll",
 		"TestEndlessTables", "TestFrequentKeysAreListed", "TestMatchAgreesWithNaive", "TestStoredValuesEqualWhatTheyShow",
@@ -34,6 +35,7 @@ func bulkTests() []string {
 		"TestExplain_ASampleGives", "TestExplain_OneCauseInMany", "TestExplain_WithoutAPast", "TestIndexChangesNoAnswer",
 		"TestIndexHasNothingRedacted", "TestLongFiltersStandOnce", "TestMemory_IdleConnections", "TestPagesDecompressNoFurther",
 		"TestRightFiltersGetNoHint", "TestTypedMistakesGetAnOffer", "TestZipHasItsOwnLimit",
+		"TestAnEndlessBodyIsRefused", "TestClickingThroughTheSidebar",
 		// the seeds of fuzz targets
 		"Fuzz",
 	}
