@@ -57,6 +57,9 @@ const maxRecord = 1 << 30
 // bodyAhead bounds the memory taken for a body apart before it has arrived, in octets.
 const bodyAhead = 64 << 10
 
+// hugeHeader is the size from which a content header is worth a garbage collection, in octets.
+const hugeHeader = 4 << 20
+
 // begin makes the writer of a new archive, and a first segment that has no memory until a message
 // comes.
 func (a *Archive) begin() {
@@ -165,6 +168,9 @@ func (w *Writer) begin(d *wire.Delivery, received time.Time, removed []Span, ofB
 	size := fixed + w.bodyRoom
 	w.open, w.apart = true, size+slotBytes > w.segmentBytes
 	if w.apart {
+		if len(header) > hugeHeader {
+			w.freeAhead(fixed)
+		}
 		w.rec = make([]byte, recFixed, fixed+min(w.bodyRoom, bodyAhead)+slotBytes)
 	} else {
 		if size+slotBytes > w.room() {
@@ -364,10 +370,23 @@ func (w *Writer) Seal() {
 	}
 }
 
-// nextSegment seals the last segment and begins a new one in buf. Where the pool is short of
-// memory, archives that hold more let go of as much as buf needs, else this one. A last segment
+// freeAhead evicts what a record of this size will displace, and collects it before the record is
+// allocated. Otherwise the process would hold the size three times: in the caller's buffer, in the
+// record, and in the old segments.
+func (w *Writer) freeAhead(size int) {
+	before := w.a.EvictedBytes()
+	w.nextSegmentOf(nil, size)
+	if w.a.EvictedBytes() > before {
+		runtime.GC()
+	}
+}
+
+func (w *Writer) nextSegment(buf []byte) { w.nextSegmentOf(buf, len(buf)) }
+
+// nextSegmentOf seals the last segment and begins a new one in buf. Where the pool is short of
+// memory, archives that hold more let go of as much as size needs, else this one. A last segment
 // without messages is replaced.
-func (w *Writer) nextSegment(buf []byte) {
+func (w *Writer) nextSegmentOf(buf []byte, size int) {
 	p := w.a.pool
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -385,7 +404,7 @@ func (w *Writer) nextSegment(buf []byte) {
 	} else {
 		segments = segments[:len(segments)-1]
 	}
-	own := int64(len(buf)) + max(w.shapes.bytes, p.part()/shapeShare)
+	own := int64(size) + max(w.shapes.bytes, p.part()/shapeShare)
 	for _, s := range segments {
 		own += s.bytes()
 	}
