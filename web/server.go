@@ -11,7 +11,6 @@ package web
 import (
 	"crypto/rand"
 	"log/slog"
-	"math"
 	"net/http"
 	"net/url"
 	"runtime"
@@ -148,6 +147,7 @@ func (e *ConfigError) Error() string {
 // What may be under way for one address.
 const (
 	maxRequests = 128 // each keeps its address and headers in memory
+	maxBulky    = 32  // of those, where that is more than bulkyHeadBytes
 	pagesLine   = 64  // answers that wait for a processor
 )
 
@@ -185,6 +185,8 @@ type Server struct {
 
 	// admitted has a place for each request under way; feeds have bounds of their own.
 	admitted *budget.Limiter
+	// bulky has a place for each of those with a large head, which the budget does not count.
+	bulky *budget.Limiter
 	// pages has a place for each answer that may be made at once before it is sent: as many for one
 	// address as there are processors but one. What waits keeps its request in memory.
 	pages *budget.Limiter
@@ -247,11 +249,10 @@ func New(cfg Config) (*Server, error) {
 		listing:   sharedListing[source.DeadLetters]{refreshing: make(chan struct{}, 1)},
 		exchanges: sharedListing[source.Exchanges]{refreshing: make(chan struct{}, 1)},
 		budget:    budget.New(cfg.Budget),
-		admitted: budget.NewTurns(budget.Limits{
-			All: math.MaxInt, Each: maxRequests, Line: maxRequests / 4, Wait: budget.Wait,
-		}),
-		pages: budget.NewTurns(budget.Limits{All: 4 * procs, Each: max(1, procs-1), Line: pagesLine, Wait: pageWait}),
-		long:  budget.NewTurns(budget.Limits{All: max(1, procs/2)}),
+		admitted:  placesOfEach(maxRequests),
+		bulky:     placesOfEach(maxBulky),
+		pages:     budget.NewTurns(budget.Limits{All: 4 * procs, Each: max(1, procs-1), Line: pagesLine, Wait: pageWait}),
+		long:      budget.NewTurns(budget.Limits{All: max(1, procs/2)}),
 	}
 	if s.sources, err = sources.New(sources.Config{
 		Sources:     cfg.Sources,

@@ -47,8 +47,8 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger, journal string) 
 	}
 	if std.env.get("GOMEMLIMIT") == "" {
 		// Evicted segments are most of this process's garbage. A limit near its allowance has them
-		// collected early; without one it grows to twice --memory. The program's own 40 MiB of
-		// resident code do not count here, and 20 MiB are left for bursts that outrun the collector.
+		// collected early; without one it grows to twice --memory. The program's own 50 MiB of
+		// resident code do not count here, and 10 MiB are left for bursts that outrun the collector.
 		debug.SetMemoryLimit(int64(f.Memory)*115/100 + 4<<20 + f.budget())
 	}
 	return supervisor.New(cfg), nil
