@@ -10,7 +10,7 @@ import (
 	"github.com/headerglass/headerglass/web/budget"
 )
 
-// bulkyHeadBytes is twice the longest URL or header that nginx and Apache take by default.
+// bulkyHeadBytes is far more than a browser sends for an ordinary page, cookies of a login included.
 const bulkyHeadBytes = 16 << 10
 
 // placesOfEach lets each address have n requests under way, and a quarter as many wait.
@@ -20,31 +20,28 @@ func placesOfEach(n int) *budget.Limiter {
 
 // admit refuses a request of an address that has many under way already.
 func (s *Server) admit(next http.Handler) http.Handler {
-	ordinary := admitWithin(s.admitted, next)
-	bulky := admitWithin(s.bulky, ordinary)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch {
-		case websocket.IsWebSocketUpgrade(r): // the connection is its own; HTTP/2 has no such requests
-			next.ServeHTTP(w, r)
-		case headBytes(r) > bulkyHeadBytes:
-			bulky.ServeHTTP(w, r)
-		default:
-			ordinary.ServeHTTP(w, r)
+		for _, places := range s.placesFor(r) {
+			release, err := places.Acquire(r.Context())
+			if err != nil {
+				turnAway(w, r)
+				return
+			}
+			defer release()
 		}
+		next.ServeHTTP(w, r)
 	})
 }
 
-// admitWithin serves a request that gets one of the places.
-func admitWithin(places *budget.Limiter, next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		release, err := places.Acquire(r.Context())
-		if err != nil {
-			turnAway(w, r)
-			return
-		}
-		defer release()
-		next.ServeHTTP(w, r)
-	})
+// placesFor returns the limiters in each of which a request needs a place.
+func (s *Server) placesFor(r *http.Request) []*budget.Limiter {
+	switch {
+	case websocket.IsWebSocketUpgrade(r): // the connection is its own; HTTP/2 has no such requests
+		return nil
+	case headBytes(r) > bulkyHeadBytes:
+		return []*budget.Limiter{s.bulky, s.admitted}
+	}
+	return []*budget.Limiter{s.admitted}
 }
 
 // turnAway answers without a body: a peer that takes nothing could keep it waiting.
