@@ -13,12 +13,12 @@ import (
 // bulkyHeadBytes is far more than a browser sends for an ordinary page, cookies of a login included.
 const bulkyHeadBytes = 16 << 10
 
-// placesOfEach lets each address have n requests under way, and a quarter as many wait.
+// placesOfEach allows each address n requests in progress, and a quarter as many waiting.
 func placesOfEach(n int) *budget.Limiter {
 	return budget.NewTurns(budget.Limits{All: math.MaxInt, Each: n, Line: n / 4, Wait: budget.Wait})
 }
 
-// admit refuses a request of an address that has many under way already.
+// admit refuses a request of an address that has many in progress already.
 func (s *Server) admit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for _, places := range s.placesFor(r) {
