@@ -55,7 +55,9 @@ func outcome(p presence, t predicate) truths {
 
 func (c *condition) eval(s *Scratch) truths {
 	var t truths
-	if c.body != nil {
+	if c.prop.isLost(s) {
+		t = undecided(c.test)
+	} else if c.body != nil {
 		t = c.body.eval(s, c)
 	} else if c.prop != nil {
 		if p := c.prop.load(s, &s.datum); p == present {
@@ -82,6 +84,9 @@ func (c *condition) eval(s *Scratch) truths {
 
 // lookup sets d to the value, which must not be under [*].
 func (c *condition) lookup(s *Scratch, d *datum) presence {
+	if c.prop.isLost(s) {
+		return unreadable
+	}
 	if c.prop != nil {
 		return c.prop.load(s, d)
 	}

@@ -61,24 +61,11 @@ func TestFailureProperties(t *testing.T) {
 }
 
 func TestLostMessagesAreNotKnownToLackAFailure(t *testing.T) {
-	const all = 20_000
-	disk := newDrawer(false)
-	history := archive.New(archive.Config{MaxBytes: 512 << 10, SegmentBytes: 32 << 10, Shelf: disk})
-	failed := testMessage{received: testTime, table: encode.Table(func(e *encode.Encoder) {
+	s, all, lost := withLostSegment(&testMessage{received: testTime, table: encode.Table(func(e *encode.Encoder) {
 		e.Str("exception-type", "Shop.Failure")
 		e.Str("exception-message", "no such order")
 		e.Int64("failed-at", 1_796_115_600_000)
-	})}
-	for range all {
-		appendMessage(history.Writer(), &failed)
-		disk.fill(history)
-	}
-
-	s := history.Snapshot()
-	damaged := s.Segment(0)
-	delete(disk.octets, damaged.First())
-	delete(disk.columns, damaged.First())
-	lost := uint64(damaged.Len()) // #nosec G115 -- a length
+	})})
 
 	causes, err := Parts{{compile(t, ""), s, PageRequest{}}}.Causes(t.Context(), nil, Axis{}, 0)
 	if err != nil || causes.Failed != all-lost || causes.Unrecorded != 0 {
