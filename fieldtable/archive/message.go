@@ -252,7 +252,11 @@ func (m Message) HeaderTable() ([]byte, bool) {
 }
 
 // Body is what was kept of the body: all of it, or a prefix when it is shorter than BodySize.
-func (m Message) Body() []byte { return m.part(partBody) }
+func (m Message) Body() []byte {
+	// The record of a lost message keeps its length, and is filled with zeros that nobody has sent.
+	body := m.part(partBody)
+	return body[:min(uint64(len(body)), m.uint64(recBodySize))]
+}
 
 // WithRest returns a clone with all of the body. rest writes what follows Body; its error is
 // returned with m as it is. Memory is taken for BodySize, which the caller must have bounded.

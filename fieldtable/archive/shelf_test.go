@@ -192,6 +192,9 @@ func TestShelfLosesWhatItCannotRead(t *testing.T) {
 			if table, ok := m.HeaderTable(); ok || len(table) > 0 || !m.Marks().Damaged || m.ReceivedUnixNano() == 0 {
 				t.Errorf("message %d has %d octets of headers", m.Seq(), len(table))
 			}
+			if len(m.Body()) > 0 {
+				t.Errorf("message %d has a body of %d bytes, want none", m.Seq(), len(m.Body()))
+			}
 		}
 	}
 	if first := s.Segment(0).Len(); lost < first+2 || lost > first+4 {
