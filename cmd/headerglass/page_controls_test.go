@@ -82,6 +82,7 @@ func tourOfTheDemo(t *testing.T) {
 	tour.pressFrom(pageRoute{URL: "/s/orders/" + filteredBy, Arrivals: true}, pageRoute{URL: "/s/orders.dlq/failures" + filteredBy})
 	tour.pressFrom(pageRoute{URL: "/s/orders.dlq/m/1" + filteredBy}) // the oldest message, which is a dead letter
 	tour.wantPages("list", "message", "failures", "cause", "kinds", "queues", "views", "activity", "inspect", "help", "diff")
+	tour.wantKind("cause › cause › link › shared value")
 }
 
 func tourOfAllQueues(t *testing.T) {

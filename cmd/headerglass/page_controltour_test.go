@@ -206,6 +206,14 @@ func (c *controlTour) wantPages(pages ...string) {
 	}
 }
 
+// wantKind is for a kind that a thorough tour would skip silently if none of its controls fitted.
+func (c *controlTour) wantKind(want string) {
+	c.t.Helper()
+	if *controlKinds == "" && !c.pressed[want] {
+		c.t.Errorf("the tour did not press %q", want)
+	}
+}
+
 func (c *controlTour) wantPressed(families ...string) {
 	c.t.Helper()
 	for _, want := range families {

@@ -41,6 +41,15 @@ const aMinuteAgo = () => new Date(Date.now() - 60000).toISOString().slice(0, 19)
 const inAnHour = () => new Date(Date.now() + 3600000).toISOString().slice(0, 19).replace("T", " ");
 
 /**
+ * How many of a cause's messages have a shared value, and how many do not, as its row says.
+ * @param {any} link
+ */
+function shareOf(link) {
+  const [count, whole] = link.closest("tr").querySelector(".of-these").title.split(" of ").map(numberIn);
+  return { with: count, without: whole - count };
+}
+
+/**
  * Whether a list continues another: it has rows, and none of them is newer than the other's last.
  * @param {Look} older
  * @param {Look} newer
@@ -265,11 +274,14 @@ const filtering = [
   },
   {
     name: "shared value", selector: "table.shared a", changes: ["filter"],
-    context: (link) => link.closest("tr").querySelector(".of-these").title.split(" of ").map(numberIn),
-    does: "the cause's messages with that value, at least as many as it says, and none of the others",
-    holds: async (_, now, { context: [count, whole] }) => {
-      const others = await countOf({ cause: parameter("cause") }) - await countOf({ cause: parameter("cause"), q: now.filter });
-      return now.page === "cause" && now.filter && now.total >= count && (count === whole || others > 0);
+    // A value that all messages have cannot tell its filter from one that matches everything.
+    fits: (link) => shareOf(link).without > 0,
+    context: shareOf,
+    does: "the cause's messages with that value, and none of the others",
+    holds: async (_, now, { context: share }) => {
+      const cause = parameter("cause");
+      const leftOut = await countOf({ cause }) - await countOf({ cause, q: now.filter });
+      return now.page === "cause" && now.total >= share.with && leftOut >= share.without;
     },
   },
   {
