@@ -351,6 +351,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 		user.reads("#cause-list", "was int32")
 		user.find("ORD-1042")
 		do(t, user.ctx, "open the match", browsertest.Click("#rows a"))
+		user.reads("#inspector", "Copy headers") // the sidebar has a Body too
 		user.hit("Body")
 		user.reads("#inspector", "ORD-1042")
 	case "traffic":
@@ -394,6 +395,7 @@ func (p *newcomer) takeTrafficPictures() {
 
 	do(p.t, p.ctx, "open its menu", browsertest.Click("#message-menu summary"))
 	p.click("Send a copy…")
+	p.reads("#receivers", "orders")
 	p.runScript(`((type) => { type.value = "longstr"; type.dispatchEvent(new Event("input", { bubbles: true })); })(
 		document.querySelector('[data-name="event-version"] select'))`)
 	p.reads("#receivers", "billing, orders")
@@ -449,7 +451,16 @@ func takeSidebarPicture(t *testing.T) {
 	user.saveGuidePicture(guidePrefix + "facets")
 }
 
+// saveGuidePicture shows the broker under the host name of the guides' commands. The test's node has a random port.
 func (p *newcomer) saveGuidePicture(name string) {
+	const rename = `((address) => {
+		const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+		for (let text; (text = texts.nextNode()); ) {
+			text.data = text.data.replaceAll(address, "broker:5672").replace(/headerglass-\d+@[\w.-]+/g, "rabbit@broker");
+		}
+	})(%q)`
+	p.runScript(fmt.Sprintf(rename, sharedNode.Node(p.t).Addr()))
+
 	picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
 	noError(p.t, err)
 	noError(p.t, os.WriteFile(filepath.Join(manualDir, name+".png"), picture, 0o600))
