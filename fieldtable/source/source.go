@@ -16,6 +16,9 @@ type Status struct {
 	// Kind classifies it.
 	Error string
 	Kind  ErrorKind
+	// Missing is set while the source waits for its queue or exchange to be declared. Kind does not tell: RabbitMQ
+	// also answers 404 for a queue whose node is down.
+	Missing bool
 	// NextAttempt is when the next connection or look is due; zero when none is.
 	NextAttempt time.Time
 	Attempts    int    // failed in a row
@@ -31,6 +34,8 @@ type Status struct {
 	Pass Pass
 	// Copying is set once the source has a private queue.
 	Copying *Copying
+	// CopyOffer is set while a page could copy more of its exchange, or an exchange has the name of its Missing queue.
+	CopyOffer *CopyOffer
 	// AllTraffic is set if the source copies a whole virtual host.
 	AllTraffic *AllTraffic
 	// Sampling is set while the queue is sampled: instead of holding in Peek mode, or beside a copy.

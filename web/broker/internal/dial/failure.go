@@ -9,7 +9,7 @@ const (
 	KindLogin        source.ErrorKind = "login"
 	KindVHost        source.ErrorKind = "vhost"
 	KindAccess       source.ErrorKind = "access"
-	KindNotFound     source.ErrorKind = "not_found"
+	KindNotFound     source.ErrorKind = source.KindNotFound
 	KindLocked       source.ErrorKind = "locked"
 	KindPrecondition source.ErrorKind = "precondition"
 	KindTimeout      source.ErrorKind = "ack_timeout"
