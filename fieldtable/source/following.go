@@ -98,6 +98,7 @@ func (s Status) InFirstRead() bool { return s.Loading() && !s.Rereading() }
 // The requests to a source that is Following.
 const (
 	ReadBacklog  PeekAction = "read"          // one pass, also of a queue that is in use
+	ShowNow      PeekAction = "now"           // end Following.Waiting, and consent to nothing; without a wait it does nothing
 	MarkUnused   PeekAction = "unused"        // forget the signs of use so far
 	StopSampling PeekAction = "stop-sampling" // until the next TakeSample
 )

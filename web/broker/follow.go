@@ -267,7 +267,7 @@ func (f *follower) request(action source.PeekAction) (taken bool, err error) {
 	s := f.status()
 	offer := s.Following
 	if offer == nil {
-		return false, nil
+		return action == source.ShowNow, nil // its wait is over
 	}
 	defer notify(f.wake)
 
@@ -292,7 +292,7 @@ func (f *follower) request(action source.PeekAction) (taken bool, err error) {
 	case action == source.Yield:
 		f.step(reading.Request(source.Release))
 	case action == source.TakeSample && s.Scan.SampleOffered, action == source.ReadBacklog && offer.ReadOffered,
-		action == source.StopSampling, action == source.MarkUnused, action == source.Release:
+		action == source.ShowNow, action == source.StopSampling, action == source.MarkUnused, action == source.Release:
 		f.step(reading.Request(action))
 	case action == source.AcceptCopy, action == source.AcceptCount:
 		return true, errors.New("there is nothing to accept")

@@ -58,7 +58,14 @@ func (m *Machine) commandOnDeadLetters() bool { return m.options.Prints && m.dea
 // mayHaveUnseenPoller reports whether only a wait would show a worker that polls. As for a command, a dead-letter queue
 // is taken to have none until messages leave it.
 func (m *Machine) mayHaveUnseenPoller() bool {
-	return !m.audit.latest.Collected && !m.options.NamedForDeadLetters && !m.deadLetterQueue
+	return !m.audit.latest.Collected && !m.options.NamedForDeadLetters && !m.deadLetterQueue && !m.readMessagesStay()
+}
+
+// readMessagesStay reports whether the latest pass has read messages, and none has left since. A poller would take
+// those before any later arrival, so another wait would show nothing new.
+func (m *Machine) readMessagesStay() bool {
+	left := m.depth.dippedAt.After(m.lastAt) || m.replaced || m.last.TakenMeanwhile
+	return m.last.Read > 0 && m.last.Whole() && !left
 }
 
 // signOfUse returns a clause, or "" for an unused queue.

@@ -52,6 +52,7 @@ type Machine struct {
 	last        Ended // of the latest pass or hold
 	lastAt      time.Time
 	requeuedAt  time.Time // when a read of any kind last requeued a message
+	skippedAt   time.Time // when ShowNow last ended a wait
 	backlogRead bool      // no message from before the opening is left to read
 	wholeAt     time.Time // when a pass last found all that was in the queue
 	untouched   untouched
@@ -202,6 +203,10 @@ func (r Request) apply(m *Machine, now time.Time) Command {
 		m.use.dismiss(now)
 		if m.doing == Sample {
 			return m.interrupt()
+		}
+	case source.ShowNow: // no consent: the pass that follows is an unasked one
+		if m.isWaiting(now) {
+			m.skippedAt = now
 		}
 	case source.Refresh: // the source had ended
 		m.released = false

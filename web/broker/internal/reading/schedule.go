@@ -147,7 +147,18 @@ func (m *Machine) mustWait(now time.Time) bool {
 	}
 	alone := m.count.Consumers == 0 && !m.options.SharedAccepted
 	waits := (doubt && waited < waitTime) || m.awaitsFirstJobs(now)
-	return waits && !m.options.Prints && alone && m.depth.unread() > 0
+	return waits && !m.options.Prints && alone && m.depth.unread() > 0 && !m.waitSkipped()
+}
+
+// isWaiting reports whether only mustWait keeps a pass from beginning.
+func (m *Machine) isWaiting(now time.Time) bool {
+	return m.passWanted(now) && m.want != wantRequested && m.doing == Wait && m.mustWait(now)
+}
+
+// waitSkipped reports whether ShowNow came during the current wait. A message that leaves begins a new one.
+func (m *Machine) waitSkipped() bool {
+	at := m.skippedAt
+	return at.After(m.lastAt) && at.After(m.depth.dippedAt) && !at.Before(m.depth.unreadSince)
 }
 
 func (m *Machine) passPlan() Plan {

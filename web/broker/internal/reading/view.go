@@ -74,12 +74,11 @@ func (m *Machine) View(now time.Time) View {
 	v.Added = max(v.Unread-m.last.Unread, 0)
 	// The backlog of an unused queue has obviously waited.
 	v.JustArrived = v.Unread > 0 && !m.waiting.overdue() && (v.Shared || m.backlogRead)
-	wanted := m.passWanted(now)
-	v.Waiting = wanted && m.want != wantRequested && m.doing == Wait && m.mustWait(now)
+	v.Waiting = m.isWaiting(now)
 	v.WantsStatistics = m.use.unidentified(now, m.audit.latest) || (v.Waiting && m.awaitsFirstJobs(now) && m.filling.wantsStatistics(now))
 	// Only the next count shows what has arrived during a long pass.
 	uncounted := m.last.Took > CountEvery && m.countedAt.Before(m.lastAt)
-	v.Reading = m.doing == Read || uncounted || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
+	v.Reading = m.doing == Read || uncounted || (m.want == wantRequested && !m.facts.Refused) || (m.passWanted(now) && !v.Waiting)
 
 	unasked := v.Unread > 0 && !v.Reading && m.doing == Wait && (m.options.Style == Follow || m.options.Style == HoldAlone)
 	lasting := !v.JustArrived || (m.options.Prints && !m.backlogRead) // a command may end before they are overdue
