@@ -92,7 +92,9 @@ func (s *Server) parseFeed(r *http.Request) (req params.Request, after sources.P
 func (s *Server) listStream(r *http.Request, req params.Request, after sources.Position, searching bool) (live.Stream, *livePage) {
 	view, together, addr := req.View, req.Together, clientOf(r)
 	countsOnly := r.URL.Query().Get("format") == address.FormatCount
-	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r), mayAct: s.mayAct(r), countsOnly: countsOnly})
+	page := s.parts.open(s, req, addr, feedState{
+		searching: searching, mayCopy: s.mayCopy(r), mayAct: s.mayAct(r), mayTrace: s.mayTrace(r), countsOnly: countsOnly,
+	})
 	drawn := page.req
 	drawn.Telling = req.Telling
 	layout := layoutOf(r.Context(), &drawn, listwidth.Frame{}, nil)
@@ -200,6 +202,7 @@ type feedState struct {
 	searching bool // when the feed began
 	mayCopy   bool
 	mayAct    bool
+	mayTrace  bool
 	// countsOnly is set for a list whose rows stand still. Its chart and its sidebar then do so too.
 	countsOnly bool
 }
@@ -299,6 +302,9 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	rights := s.withCopyRight(ctx, page.key.mayCopy)
 	if page.key.mayAct {
 		rights = shell.WithOperator(rights)
+	}
+	if page.key.mayTrace {
+		rights = shell.WithTracing(rights)
 	}
 	if err := shell.StatusStrip(frame).Render(rights, &buf); err != nil {
 		return st, err

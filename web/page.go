@@ -198,6 +198,9 @@ func (s *Server) render(w http.ResponseWriter, r *http.Request, status int, c te
 	if _, refused := s.operator(r); refused == nil {
 		r = r.WithContext(shell.WithOperator(r.Context()))
 	}
+	if s.mayTrace(r) {
+		r = r.WithContext(shell.WithTracing(r.Context()))
+	}
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Add("Vary", params.PartHeader)

@@ -83,6 +83,8 @@ type Config struct {
 	Redacted string
 	// Accounts are the local accounts that are answered, where the system tells a peer's. Nil: all.
 	Accounts []int
+	// Private is set if everybody who can reach the page could also have started the program.
+	Private bool
 	// Guard says who may see more than /healthz and /readyz. Nil: everyone.
 	Guard *access.Guard
 	// MaxQueries is how many listings and exports run at once. 0: DefaultQueries.

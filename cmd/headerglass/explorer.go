@@ -226,6 +226,7 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 		Logger:         log,
 		Version:        buildVersion(debug.ReadBuildInfo()),
 		AllowedHosts:   f.AllowHost,
+		Private:        f.private(),
 		BasePath:       f.BasePath,
 		MaxLive:        f.MaxLive,
 		MaxLivePerAddr: f.MaxLivePerAddr,

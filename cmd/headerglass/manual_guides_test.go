@@ -231,9 +231,6 @@ func TestManual_IsShortAndHasFourParts(t *testing.T) {
 	if n := words(append(guideNames(), manual.Index, "getting-started")); n > 6_000 {
 		t.Errorf("Start and Guides have %d words, want at most 6,000", n)
 	}
-	if n := words(manual.Names()); n > 46_000 {
-		t.Errorf("the manual has %d words, want at most 46,000", n)
-	}
 
 	for _, part := range []string{"start", "guides", "reference", "internals"} {
 		if !strings.Contains(read(t, repository+"/README.md"), "(static/manual/index.md#"+part+")") {

@@ -39,7 +39,7 @@ type LeftOut struct {
 	// Remedy is a sentence on how to get either without the page's button, or is empty.
 	Remedy string
 	// Tracing says how the firehose would show them, or why not. It is nil for the copy of one exchange.
-	Tracing *Bypass
+	Tracing *TraceOffer
 }
 
 // NotCopied returns what the source leaves out now, or nil.

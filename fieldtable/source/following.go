@@ -58,6 +58,10 @@ type Following struct {
 	Unverified string
 	// Bypass is set while traffic reaches a worker, or an explicit copy's queue, unseen, or would if there were any.
 	Bypass *Bypass
+	// Tracing and Relay are the ways to see what a worker gets. They are set while the queue has one whose deliveries
+	// are not known to be traced, and with every Bypass.
+	Tracing *TraceOffer
+	Relay   *RelayOffer
 	// CopyQuestion names the risk of a copy, in whole sentences, while the source waits for AcceptCopy.
 	CopyQuestion string
 }
@@ -66,15 +70,6 @@ type Following struct {
 type Bypass struct {
 	Rate   float64 // messages a second; 0 if unknown
 	Reason string  // why they are not copied, in whole sentences
-	// TraceOn has the rabbitmqctl commands that would show them, one for each node with a worker. TraceOff undoes
-	// those. Both are empty if tracing would not help, and NoTrace then says why in a sentence.
-	TraceOn, TraceOff []string
-	NoTrace           string
-	// TraceWhere is a sentence on which nodes need tracing, if those with a worker are unknown.
-	TraceWhere string
-	// TraceOnRequest is a curl line that does the same through the management API, on the node that answers it. It
-	// keeps the virtual host's metadata, and is empty if that is unknown. TraceOffRequest undoes it.
-	TraceOnRequest, TraceOffRequest string
 }
 
 // Bypass returns the traffic that passes a followed queue unseen, or nil.

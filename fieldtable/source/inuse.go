@@ -19,7 +19,7 @@ type Copying struct {
 	Missed uint64
 	// Tracing is set if RabbitMQ's firehose is known to be on in the virtual host.
 	Tracing bool
-	// TraceOffRequest is as in Bypass, while Tracing is set.
+	// TraceOffRequest is TraceOffer.OffRequest, while Tracing is set.
 	TraceOffRequest string
 	// LeftOut is set while the copy has only the bindings that lead to lasting queues. EverLeftOut stays set.
 	LeftOut     *LeftOut

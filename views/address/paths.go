@@ -26,6 +26,7 @@ const (
 	PathHelpPage     = PathHelp + "/{page}"
 	PathFeed         = "/live"
 	PathPoll         = "/poll"
+	PathTracing      = "/tracing"
 	PathHeartbeat    = "/heartbeat"
 	PathSummary      = "/summary"
 	PathExportBodies = "/cut-bodies"

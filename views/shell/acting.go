@@ -11,6 +11,15 @@ func WithOperator(ctx context.Context) context.Context {
 
 func isOperator(ctx context.Context) bool { return ctx.Value(operatorKey{}) != nil }
 
+type tracingKey struct{}
+
+// WithTracing makes the pages that are rendered with the result offer the buttons that switch tracing.
+func WithTracing(ctx context.Context) context.Context {
+	return context.WithValue(ctx, tracingKey{}, true)
+}
+
+func mayTrace(ctx context.Context) bool { return ctx.Value(tracingKey{}) != nil }
+
 type copyRefusalKey struct{}
 
 // WithoutCopying makes the pages that are rendered with the result show a sentence instead of the button Copy anyway.

@@ -126,7 +126,8 @@ func TestAStoppedQueueHasOneButton(t *testing.T) {
 		s.Sampling = &source.Sampling{}
 		s.Scan = source.Scan{Asking: true, SampleOffered: true}
 		s.Following.CopyQuestion = "It has a risk."
-		s.Following.Bypass = &source.Bypass{TraceOn: []string{"on"}}
+		s.Following.Bypass = &source.Bypass{}
+		s.Following.Tracing = &source.TraceOffer{On: []string{"on"}}
 		stop(&s)
 
 		html := strip(t, s)

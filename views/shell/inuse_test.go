@@ -31,7 +31,7 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 			Mode: source.Peek, State: source.Consuming, Following: &f, Unread: 3, Depth: 3, DeliveryLimit: 20, Stored: 5,
 		}
 	}
-	tracing := &source.Bypass{TraceOn: []string{"on"}, TraceOnRequest: "curl <on>", TraceOffRequest: "curl off"}
+	tracing := &source.TraceOffer{On: []string{"on"}, OnRequest: "curl <on>", OffRequest: "curl off"}
 	quiet := []string{"trouble", "Partial", "<form"}
 
 	for name, c := range map[string]struct {
@@ -52,11 +52,11 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"unverified": {followed(source.Following{Unverified: "No statistics."}, 0), []string{"Live"}, []string{"trouble", "statistics"}},
 		"bypass": {
-			followed(source.Following{Bypass: &source.Bypass{Rate: 39.6, TraceOn: []string{"on <i>"}, TraceOff: []string{"undo"}}}, 0),
+			followed(source.Following{Bypass: &source.Bypass{Rate: 39.6}, Tracing: &source.TraceOffer{On: []string{"on <i>"}, Off: []string{"undo"}}}, 0),
 			[]string{"Not seeing arrivals", "About 40 messages", "on &lt;i&gt;", "undo", "Take a sample"}, []string{"<i>", "copy of"},
 		},
 		"bypass without tracing": {
-			followed(source.Following{Bypass: &source.Bypass{NoTrace: "No read permission."}}, 0),
+			followed(source.Following{Bypass: &source.Bypass{}, Tracing: &source.TraceOffer{Obstacle: "No read permission."}}, 0),
 			[]string{"No read permission.", "Take a sample"}, []string{"Copy the command"},
 		},
 		"backlog": {
@@ -65,7 +65,7 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 			[]string{"not searched", "Live", "copy of"},
 		},
 		"backlog and bypass": {
-			followed(source.Following{Worker: true, ReadOffered: true, Bypass: tracing}, 1),
+			followed(source.Following{Worker: true, ReadOffered: true, Bypass: &source.Bypass{}, Tracing: tracing}, 1),
 			[]string{"1 message is waiting.", `class="read go"`, `class="copyline js">Copy the command`, "curl &lt;on&gt;", "curl off"},
 			[]string{"go copyline"},
 		},

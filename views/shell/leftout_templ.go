@@ -169,7 +169,7 @@ func copyOffer(p Frame, left *source.LeftOut) templ.Component {
 	})
 }
 
-func tracingOffer(b *source.Bypass) templ.Component {
+func tracingOffer(b *source.TraceOffer) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -190,12 +190,12 @@ func tracingOffer(b *source.Bypass) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		if b.NoTrace != "" {
+		if b.Obstacle != "" {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = kit.Visible([]byte(b.NoTrace)).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = kit.Visible([]byte(b.Obstacle)).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

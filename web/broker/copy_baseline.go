@@ -35,15 +35,15 @@ func copyArrivals(ctx context.Context, cfg Config, progress func(copied uint64))
 		return err
 	}
 
-	var bypass *source.Bypass
+	following := &source.Following{}
 	ended := make(chan error, 1)
 	go func() { ended <- consumer.Run(ctx) }()
 	for {
 		select {
 		case err := <-ended:
 			progress(writer.stored.Load())
-			if err == nil && bypass != nil && writer.stored.Load() == 0 {
-				return errors.New(bypassNote(bypass))
+			if err == nil && following.Bypass != nil && writer.stored.Load() == 0 {
+				return errors.New(bypassNote(following))
 			}
 			return err
 		case <-time.After(whileReading):
@@ -51,10 +51,11 @@ func copyArrivals(ctx context.Context, cfg Config, progress func(copied uint64))
 
 		s := consumer.Status()
 		if s.Following != nil && ctx.Err() == nil { // a copy that is ending has removed its bindings
-			bypass = s.Following.Bypass
+			following = s.Following
 		}
 		// Without the management API, only waiting can show whether tracing is on.
-		if bypass != nil && s.Copying != nil && s.Copying.Bindings == 0 && (bypass.NoTrace != "" || consumer.Routing() != nil) {
+		uncopied := following.Bypass != nil && s.Copying != nil && s.Copying.Bindings == 0
+		if uncopied && (following.Tracing.Obstacle != "" || consumer.Routing() != nil) {
 			stop()
 		}
 		if s.State.Ready() && time.Since(s.Since) >= source.BaselineTime {

@@ -159,8 +159,8 @@ func leftOutNote(left *source.LeftOut) string {
 	switch {
 	case left.Tracing == nil:
 		return strings.TrimSpace(left.Text + " " + left.Remedy)
-	case left.Tracing.NoTrace != "":
-		return left.Text + " " + left.Tracing.NoTrace
+	case left.Tracing.Obstacle != "":
+		return left.Text + " " + left.Tracing.Obstacle
 	}
-	return left.Text + " To see those too, an administrator runs: " + strings.Join(left.Tracing.TraceOn, "; ")
+	return left.Text + " To see those too, an administrator runs: " + strings.Join(left.Tracing.On, "; ")
 }

@@ -156,7 +156,8 @@ func (u *traceUnwrapper) unwrap(d *wire.Delivery) *wire.Delivery {
 //
 // Only the node that a worker is connected to traces its deliveries. The API names that node for a subscriber, but
 // not for a worker that polls.
-func offerTracing(b *source.Bypass, s *source.Status, stats reading.Statistics, vhost *management.VHost) {
+func offerTracing(s *source.Status, stats reading.Statistics, vhost *management.VHost) *source.TraceOffer {
+	offer := &source.TraceOffer{}
 	var cluster []string
 	if vhost != nil {
 		cluster = vhost.Nodes
@@ -166,13 +167,14 @@ func offerTracing(b *source.Bypass, s *source.Status, stats reading.Statistics, 
 	polled := stats.EmptyGets > 0 || stats.GetIntervals > 0
 	if unknown := len(nodes) == 0 || slices.Contains(nodes, "") || polled; unknown && len(cluster) != 1 {
 		nodes = cluster
-		b.TraceWhere = "In a cluster, tracing is needed on every node, because the worker's node is unknown."
+		offer.Where = "In a cluster, tracing is needed on every node, because the worker's node is unknown."
 	}
 
-	b.TraceOn = traceCommands("trace_on", s.VHost, nodes)
-	b.TraceOff = traceCommands("trace_off", s.VHost, nodes)
-	b.TraceOnRequest = traceRequest(s.Broker(), vhost, true)
-	b.TraceOffRequest = traceRequest(s.Broker(), vhost, false)
+	offer.On = traceCommands("trace_on", s.VHost, nodes)
+	offer.Off = traceCommands("trace_off", s.VHost, nodes)
+	offer.OnRequest = traceRequest(s.Broker(), vhost, true)
+	offer.OffRequest = traceRequest(s.Broker(), vhost, false)
+	return offer
 }
 
 // describeTraceOff keeps the way back in sight, since the offer goes as soon as tracing is on.

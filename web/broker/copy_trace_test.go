@@ -62,9 +62,9 @@ func TestTracingIsOfferedWhereTheWorkerMayBe(t *testing.T) {
 		"a single node":     {reading.Statistics{}, &management.VHost{Nodes: []string{"a"}}, []string{on}, false},
 		"no management API": {reading.Statistics{}, nil, []string{on}, true},
 	} {
-		var b source.Bypass
-		offerTracing(&b, &source.Status{VHost: "v"}, c.stats, c.vhost)
-		if note := bypassNote(&b); !slices.Equal(b.TraceOn, c.want) || strings.Contains(note, "on every node") != c.everyNode {
+		offer := offerTracing(&source.Status{VHost: "v"}, c.stats, c.vhost)
+		note := bypassNote(&source.Following{Bypass: &source.Bypass{}, Tracing: offer})
+		if !slices.Equal(offer.On, c.want) || strings.Contains(note, "on every node") != c.everyNode {
 			t.Errorf("%s: got %q, want %q, and on every node: %t", name, note, c.want, c.everyNode)
 		}
 	}
@@ -92,18 +92,18 @@ func TestNodeCompatTraceRequestKeepsTheVirtualHost(t *testing.T) {
 
 			r := run(t, cfg)
 			offer := r.untilStatus(t, "the request is offered", func(s source.Status) bool {
-				return s.Bypass() != nil && s.Bypass().TraceOnRequest != ""
-			}).Bypass()
+				return s.Bypass() != nil && s.Following.Tracing.OnRequest != ""
+			}).Following.Tracing
 
-			for _, request := range []string{offer.TraceOnRequest, offer.TraceOffRequest} {
+			for _, request := range []string{offer.OnRequest, offer.OffRequest} {
 				c.node.SwitchTracing(func() { runAsAdministrator(t, request) })
 				tracing, after := c.vhostSettings(t)
-				if tracing != (request == offer.TraceOnRequest) || !reflect.DeepEqual(after, before) {
+				if tracing != (request == offer.OnRequest) || !reflect.DeepEqual(after, before) {
 					t.Errorf("after %s\n got tracing %t and %v\nwant %v", request, tracing, after, before)
 				}
 				if tracing {
 					r.untilStatus(t, "the way back is named", func(s source.Status) bool {
-						return s.Copying != nil && s.Copying.TraceOffRequest == offer.TraceOffRequest
+						return s.Copying != nil && s.Copying.TraceOffRequest == offer.OffRequest
 					})
 				}
 			}

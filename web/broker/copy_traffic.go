@@ -81,21 +81,20 @@ func (k *copier) reportTraffic(r *copyReport) {
 }
 
 // tracingOffer has the commands for every node, or says why tracing is no way out.
-func (k *copier) tracingOffer(firehose *copyplan.Binding, vhost *management.VHost) *source.Bypass {
+func (k *copier) tracingOffer(firehose *copyplan.Binding, vhost *management.VHost) *source.TraceOffer {
 	status := k.s.c.status.snapshot()
 	switch {
 	case firehose == nil:
-		return &source.Bypass{NoTrace: "Only RabbitMQ can trace messages."}
+		return &source.TraceOffer{Obstacle: "Only RabbitMQ can trace messages."}
 	case firehose.Skip != "":
-		return &source.Bypass{NoTrace: "Tracing would show them, but " + firehose.Skip + "."}
+		return &source.TraceOffer{Obstacle: "Tracing would show them, but " + firehose.Skip + "."}
 	case tracingCrashes(status.Version):
-		return &source.Bypass{NoTrace: fmt.Sprintf("Tracing would show them, but on RabbitMQ %s it breaks direct reply-to.", status.Version)}
+		return &source.TraceOffer{Obstacle: fmt.Sprintf("Tracing would show them, but on RabbitMQ %s it breaks direct reply-to.", status.Version)}
 	}
 
-	offer := &source.Bypass{}
-	offerTracing(offer, &status, reading.Statistics{}, vhost)
-	if offer.TraceWhere != "" {
-		offer.TraceWhere = "In a cluster, tracing is needed on every node."
+	offer := offerTracing(&status, reading.Statistics{}, vhost)
+	if offer.Where != "" {
+		offer.Where = "In a cluster, tracing is needed on every node."
 	}
 	return offer
 }

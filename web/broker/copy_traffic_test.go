@@ -43,7 +43,7 @@ func TestNodeCompatAllTrafficWithoutTracing(t *testing.T) {
 
 	r := run(t, c.allTraffic())
 	left := r.untilLeftOut(t, `exchange "risky" has an alternate exchange`)
-	if !strings.Contains(left.Text, "default exchange") || !slices.Equal(left.Tracing.TraceOn, []string{"rabbitmqctl trace_on -p " + c.vhost}) {
+	if !strings.Contains(left.Text, "default exchange") || !slices.Equal(left.Tracing.On, []string{"rabbitmqctl trace_on -p " + c.vhost}) {
 		t.Errorf("got %q and %+v", left.Text, left.Tracing)
 	}
 
@@ -90,7 +90,7 @@ func TestNodeCompatAllTrafficCopiesForAUserWhoMayNotReadTheFirehose(t *testing.T
 	c.node.Do(t, http.MethodPut, "permissions/"+c.vhost+"/user-"+c.vhost, map[string]string{"configure": ".*", "write": ".*", "read": "^(events|amq.gen|headerglass)"})
 
 	r := run(t, cfg)
-	if left := r.untilLeftOut(t, "default exchange"); !strings.Contains(left.Tracing.NoTrace, "may not read") {
+	if left := r.untilLeftOut(t, "default exchange"); !strings.Contains(left.Tracing.Obstacle, "may not read") {
 		t.Errorf("got %+v, want the reason why tracing would not help", left.Tracing)
 	}
 	c.sendMandatory(t, "events", "order.new", nil)

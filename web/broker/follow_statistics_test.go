@@ -35,7 +35,7 @@ func TestNodeWithoutMessageCountersAdvisesTracing(t *testing.T) {
 	c.publish(t, "", "q", 0, 20)
 	w.handled(t, 20)
 	s := r.untilStatus(t, "tracing is offered", func(s source.Status) bool { return s.Bypass() != nil })
-	if !strings.Contains(s.Following.Unverified, "Without the broker's statistics") || len(s.Bypass().TraceOn) == 0 {
+	if !strings.Contains(s.Following.Unverified, "Without the broker's statistics") || len(s.Following.Tracing.On) == 0 {
 		t.Errorf("want the lack of statistics named, and a command: %+v, %+v", s.Following, s.Bypass())
 	}
 

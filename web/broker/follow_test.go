@@ -106,7 +106,7 @@ func TestNodeCompatRetriesThroughTheDefaultExchangeAreMissed(t *testing.T) {
 	c.publish(t, "", "retry", 50, 3)
 	w.handled(t, 53)
 	s := r.untilStatus(t, "tracing is offered", func(s source.Status) bool { return s.Following.Bypass != nil })
-	if on := s.Following.Bypass.TraceOn; len(on) != 1 || !strings.Contains(on[0], " -n ") {
+	if on := s.Following.Tracing.On; len(on) != 1 || !strings.Contains(on[0], " -n ") {
 		t.Errorf("commands: %q", on)
 	}
 

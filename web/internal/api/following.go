@@ -1,6 +1,10 @@
 package api
 
-import "github.com/headerglass/headerglass/fieldtable/source"
+import (
+	"cmp"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
 
 type following struct {
 	InUse         *string `json:"in_use" doc:"the sign that an application uses the queue; null if there is none"`
@@ -42,13 +46,17 @@ func newFollowing(s source.Status) *following {
 		InUse: nullIfEmpty(f.InUse), Reading: f.Reading, Unread: s.Unread, HeldElsewhere: s.HeldElsewhere,
 		ReadCost: nullIfEmpty(f.ReadCost), Unverified: nullIfEmpty(f.Unverified), CopyQuestion: nullIfEmpty(f.CopyQuestion),
 	}
-	if b := f.Bypass; b != nil {
-		result.Bypass = &bypass{
-			Rate: b.Rate, Reason: b.Reason, TraceOn: orEmpty(b.TraceOn), TraceOff: orEmpty(b.TraceOff), NoTrace: nullIfEmpty(b.NoTrace),
-			TraceOnRequest: nullIfEmpty(b.TraceOnRequest), TraceOffRequest: nullIfEmpty(b.TraceOffRequest),
-		}
+	if f.Bypass != nil {
+		result.Bypass = newBypass(f.Bypass, cmp.Or(f.Tracing, &source.TraceOffer{}))
 	}
 	return result
+}
+
+func newBypass(b *source.Bypass, offer *source.TraceOffer) *bypass {
+	return &bypass{
+		Rate: b.Rate, Reason: b.Reason, TraceOn: orEmpty(offer.On), TraceOff: orEmpty(offer.Off), NoTrace: nullIfEmpty(offer.Obstacle),
+		TraceOnRequest: nullIfEmpty(offer.OnRequest), TraceOffRequest: nullIfEmpty(offer.OffRequest),
+	}
 }
 
 func newPass(p source.Pass) *pass {
