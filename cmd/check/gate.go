@@ -14,7 +14,7 @@ import (
 
 // gateTarget is how long the gate may take on 2 slow cores, with empty caches. A slower run only warns, because the
 // time says more about the machine than about the change.
-const gateTarget = 20 * time.Minute
+const gateTarget = 25 * time.Minute
 
 // gateEnv runs the tests of every tier but the last, with few seeds. It leaves out the tests of a further program even
 // where that is installed, so that every machine gives the same verdict.

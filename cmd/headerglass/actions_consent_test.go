@@ -12,7 +12,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestNodeKnownMistakeCancelsYes(t *testing.T) {
@@ -161,7 +160,6 @@ func TestNodeCompatUncheckedBCCNeedsConsent(t *testing.T) {
 }
 
 func TestNodeCompatPageAsksForBCC(t *testing.T) {
-	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	address, others := a.withUncheckedKey()
 	w, end := a.follow(address, "dlq", "--management", "off")

@@ -165,7 +165,6 @@ func TestNodeABatchIsNotTakenForALimit(t *testing.T) {
 
 // The messages run out before the budget does, and this user cannot rule out a stream.
 func TestNodeAFewMessagesForAFullQueueFail(t *testing.T) {
-	testtier.Exhaustive(t)
 	t.Parallel()
 	const limit = 1000
 	a := startActing(t, sharedNode.Node(t))

@@ -426,7 +426,6 @@ func TestDemoLiveInBrowser(t *testing.T) {
 
 // Behind a proxy that does not pass websockets the page says so and asks for new rows.
 func TestRowsComeWithoutWebsockets(t *testing.T) {
-	testtier.Exhaustive(t)
 	ctx := browsertest.Start(t)
 	target, err := url.Parse(demo(t, "--rate", "20"))
 	if err != nil {

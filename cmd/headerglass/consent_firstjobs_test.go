@@ -46,7 +46,6 @@ func (a *actingOn) poll(queue string, takes func(job int) time.Duration) (marked
 }
 
 func TestNodeCompatAPollersFirstJobsStayUnmarked(t *testing.T) {
-	testtier.Exhaustive(t)
 	t.Parallel()
 	steady := func(int) time.Duration { return 200 * time.Millisecond }
 	slowStart := func(job int) time.Duration { return map[int]time.Duration{0: 9 * time.Second}[job] }

@@ -47,7 +47,6 @@ func (a *actingOn) openChildPage(bindings int) *child {
 }
 
 func TestNodeCompatKillingAPageNacksNothing(t *testing.T) {
-	testtier.Exhaustive(t)
 	t.Parallel()
 	const (
 		kills      = 30

@@ -13,7 +13,6 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -43,7 +42,6 @@ func (p *newcomer) confirmDelete(count int) {
 }
 
 func TestNodeRowsAreChosenInTheList(t *testing.T) {
-	testtier.Exhaustive(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.deadLetters(12, nil)
 	w, end := a.follow(a.url, "dlq", "--management", a.management)

@@ -83,7 +83,6 @@ func expectAnswers(t *testing.T, env environment, after func(), source ...string
 }
 
 func TestNodeQuery(t *testing.T) {
-	testtier.Exhaustive(t)
 	t.Parallel()
 	p := startPublishing(t)
 	p.fillOrders(t, "orders", nil)
