@@ -152,7 +152,7 @@ func checkRoom(t *testing.T, p pkg) {
 
 		"web/broker/internal/dial":        {"fieldtable"},
 		"web/broker/internal/reading":     {"fieldtable/source", "web/internal/readcost"},
-		"web/broker/internal/preflight":   {"fieldtable", "web/internal/routing"},
+		"web/broker/internal/preflight":   {"fieldtable", "web/internal/readcost", "web/internal/routing"},
 		"web/broker/internal/deadletters": {"fieldtable", "web/internal/routing"},
 
 		"fieldtable/heavy":              {},
@@ -163,7 +163,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/internal/stamps":           {"fieldtable"},
 		"web/internal/preview":          {"fieldtable", "fieldtable/printable", "views/kit", "views/listwidth", "web/internal/stamps"},
 		"web/internal/unacked":          {},
-		"web/internal/readcost":         {"fieldtable/source"},
+		"web/internal/readcost":         {"fieldtable/source", "web/internal/routing"},
 		"web/internal/redacted":         {"fieldtable"},
 		"web/internal/gate":             {"views/address", "views/shell", "web/access", "web/internal/params"},
 

@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/internal/readcost"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // mostLookedAt bounds the messages that a redrive reads at its end, so that it does not keep the queue for long.
@@ -87,11 +88,13 @@ func (q *queueRun) lookAtArrivals(h *holding, now Depth) bool {
 }
 
 func (h *holding) costOfReadingOn(count *returnCount) readcost.Cost {
-	read := readcost.After(&h.read)
-	read.InUse = read.InUse || h.contended
-	read.PartlyRequeued = h.requeuedEarly() > 0
-	read.UnreadAhead = h.read.Unread > 0 && count.older > 0 // a trial may have read on since the plan
-	return readcost.Of(read)
+	queue := readcost.Describe(&h.read)
+	if h.contended {
+		queue.InUse = routing.Yes
+	}
+
+	unreadAhead := h.read.Unread > 0 && count.older > 0 // a trial may have read on since the plan
+	return queue.ReadingOn(h.requeuedEarly() > 0, unreadAhead)
 }
 
 // describe says what is known of the messages that a queue has beyond those expected.

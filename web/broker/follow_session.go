@@ -225,25 +225,29 @@ func (l *followSession) check() {
 	f.refusal = l.refusal
 	f.mu.Unlock()
 
-	q := l.facts.Queue
-	cost := l.costOfRepeat()
+	q := l.facts.Describe()
+	cost := l.costOfRepeat(q)
 	f.step(reading.Facts{
-		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(), SingleActive: q.SingleActive,
+		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(), SingleActive: l.facts.Queue.SingleActive,
 		NoRepeat: cost.Reason, Spends: cost.Spends,
-		Counted: l.facts.PeekCounts() || q.MayCount, MayDelay: q.FreeRequeue && q.DelayedRetry == unknown,
-		Delays:      q.FreeRequeue && q.DelaysRequeue && f.adaptive() && !slices.Contains(l.c.cfg.Accept, source.RiskDelayedRetry),
+		Counted: q.Counts != no, MayDelay: q.Delays == unknown,
+		Delays:      q.Delays == yes && f.adaptive() && !slices.Contains(l.c.cfg.Accept, source.RiskDelayedRetry),
 		Uncountable: l.attempt.waiting == unknownDepth && (l.managed.Queue == nil || l.managed.Queue.Ready == nil),
 	})
 }
 
 // costOfRepeat leaves out what the machine finds out by its counts: a use, and a delay that is unknown.
-func (l *followSession) costOfRepeat() readcost.Cost {
-	q := l.facts.Queue
-	seenToCount := l.c.recount.raised.Load() || (!q.FreeRequeue && l.c.status.deliveriesCounted())
-	return readcost.Of(readcost.Read{
-		Counts: l.facts.PeekCounts() || seenToCount, MayCount: q.MayCount, Delays: q.FreeRequeue && q.DelaysRequeue,
-		KeepsPlaces: q.Type != "quorum", Prioritized: l.c.expiry.mixedPriorities(),
-	})
+func (l *followSession) costOfRepeat(q readcost.Queue) readcost.Cost {
+	q.InUse = no
+	if q.Delays == unknown {
+		q.Delays = no
+	}
+
+	seenToCount := l.c.recount.raised.Load() || (!l.facts.Queue.FreeRequeue && l.c.status.deliveriesCounted())
+	if seenToCount {
+		q.Counts = yes
+	}
+	return q.Rereading(l.c.expiry.mixedPriorities)
 }
 
 // retryAPI ends a refusal or a warning that is due to a management API that has failed, or to a delivery limit that

@@ -39,7 +39,7 @@ func (l *Lister) addObstacles(host *deadletters.VHost, listed []management.Queue
 
 		known := *q
 		known.HoldsDeadLetters = host.HoldsDeadLetters(known)
-		q.Obstacle = obstacleOf(known, preflight.Decide(&facts, accepted, func(source.Risk) string { return "" }))
+		q.Obstacle = readcost.ObstacleTo(&known, preflight.Decide(&facts, accepted, func(source.Risk) string { return "" }))
 	}
 }
 
@@ -59,7 +59,7 @@ func CheckUnasked(ctx context.Context, cfg Config, q source.Queue) source.Obstac
 	ended, e := c.session(ctx)
 	checked := c.Status().Preflight
 	q.Consumers = ended.consumers
-	if found := obstacleOf(q, checked); found.Reason != "" {
+	if found := readcost.ObstacleTo(&q, checked); found.Reason != "" {
 		return found
 	}
 	if e != nil {
@@ -72,11 +72,3 @@ func CheckUnasked(ctx context.Context, cfg Config, q source.Queue) source.Obstac
 }
 
 const uncheckedReason = "could not be checked"
-
-func obstacleOf(q source.Queue, checked source.Preflight) source.Obstacle {
-	cost := readcost.Of(readcost.Read{
-		Ordered: true, Findings: checked.Findings,
-		DeadLetters: q.HoldsDeadLetters, DelayQueue: q.Delays, InUse: q.Consumers > 0, Polled: q.Polled,
-	})
-	return source.Obstacle{Reason: cost.Reason, Detail: cost.Detail}
-}

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 )
 
 // sampleRequest asks for the recent past of some queues of one virtual host. A list with samples costs the broker much
@@ -117,7 +118,7 @@ func (l *Lister) askSamples(ctx context.Context, vhost string, r *sampleRequest)
 		minute := statisticsOf(&listed.Stats)
 		if q := r.idle[listed.Name]; q != nil && (minute.EmptyGets > 0 || (minute.RecentAck && minute.GetIntervals > 0)) {
 			q.Polled = true
-			q.Obstacle = obstacleOf(*q, source.Preflight{})
+			q.Obstacle = readcost.ObstacleTo(q, source.Preflight{})
 		}
 	}
 }

@@ -30,9 +30,7 @@ func MayReread(ctx context.Context, v sources.View, now time.Time) bool {
 		return false
 	}
 
-	read := readcost.After(&s)
-	read.Prioritized = !read.KeepsPlaces && hasPriorities(ctx, v) // the scan is spared where it cannot matter
-	return readcost.Of(read).Free()
+	return readcost.Describe(&s).Rereading(func() bool { return hasPriorities(ctx, v) }).Free()
 }
 
 func hasPriorities(ctx context.Context, v sources.View) bool {

@@ -2,6 +2,7 @@ package preflight
 
 import (
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/readcost"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -99,6 +100,26 @@ func (i *Involvement) Include(other Involvement) {
 // PeekCounts reports whether a requeue uses up one of a message's deliveries.
 func (f *Facts) PeekCounts() bool {
 	return f.Queue.Counts() && !f.Queue.FreeRequeue && !f.Browses
+}
+
+// Describe returns the queue as package readcost decides on it.
+func (f *Facts) Describe() readcost.Queue {
+	q := readcost.Queue{Type: f.Queue.Type, InUse: routing.AnswerOf(f.Consumers > 0), Counts: routing.No, Delays: routing.No}
+	switch {
+	case f.PeekCounts():
+		q.Counts = routing.Yes
+	case f.Queue.MayCount:
+		q.Counts = routing.Unknown
+	}
+
+	switch {
+	case !f.Queue.FreeRequeue:
+	case f.Queue.DelaysRequeue:
+		q.Delays = routing.Yes
+	case f.Queue.DelayedRetry == routing.Unknown:
+		q.Delays = routing.Unknown
+	}
+	return q
 }
 
 // ByGet reports whether the queue is read with basic.get. That makes no consumer, whose end would delete an auto-delete

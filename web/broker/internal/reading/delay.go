@@ -1,10 +1,6 @@
 package reading
 
-import (
-	"time"
-
-	"github.com/headerglass/headerglass/web/internal/readcost"
-)
+import "time"
 
 const (
 	// watchTime is how long the queue is counted after a requeue, to see how fast workers take its messages.
@@ -34,15 +30,16 @@ type DelayCheck struct {
 	over     bool
 }
 
-// Requeues reports whether the read must stop at this message, and give a Requeue to Missing.
+// Requeues reports whether the read must stop at this message, and give a Requeue to Missing. No worker waits for dead
+// letters, so they are not checked. If the first message was never requeued, no other was either, and only then can it
+// be requeued alone without changing a quorum queue's order.
 func (d *DelayCheck) Requeues(first FirstMessage, role Role) bool {
 	if first.Marked && d.requeues > 0 {
 		d.over = true
 	}
 
 	deadLetters := role == DeadLetters || first.AtRest || (first.Failed && role == MaybeDeadLetters)
-	read := readcost.Read{Ordered: true, MayDelay: !d.over, FirstUnmarked: !first.Marked, DeadLetters: deadLetters}
-	return readcost.Of(read).Precaution == readcost.RequeueFirst
+	return !d.over && !first.Marked && !deadLetters
 }
 
 // Missing reports whether the queue is to be taken for one with delayed retry. The check can then be used again.

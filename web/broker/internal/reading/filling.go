@@ -1,10 +1,6 @@
 package reading
 
-import (
-	"time"
-
-	"github.com/headerglass/headerglass/web/internal/readcost"
-)
+import "time"
 
 // answerTime is how long a pass waits for a management API that does not say who holds messages.
 const answerTime = 2 * waitTime
@@ -64,14 +60,14 @@ func (f *filling) unsettled(now time.Time) bool {
 	return !f.since.IsZero() && (now.Sub(f.since) < waitTime || f.held || f.wantsStatistics(now))
 }
 
-// awaitsFirstJobs reports whether a pass must wait because the queue has just been filled.
+// awaitsFirstJobs reports whether a pass must wait because the queue has just been filled. Dead letters do not
+// wait, since no worker does for them.
 //
 // A name such as orders.error or payment.failed may be that of dead letters or of jobs. Such a queue is read at once,
 // and the pass stops if its first message records no failure.
 func (m *Machine) awaitsFirstJobs(now time.Time) bool {
 	named := m.options.NamedForDeadLetters || (m.options.NamedForFailures && !m.filling.hadJob)
-	read := readcost.Read{JustFilled: m.filling.unsettled(now), DeadLetters: m.deadLetterQueue || m.errorQueue || named}
-	return readcost.Of(read).Precaution == readcost.Wait
+	return m.filling.unsettled(now) && !m.deadLetterQueue && !m.errorQueue && !named
 }
 
 // stopsForFirstJobs takes in the first message of a pass. Where no second pass could follow, the first goes on.
