@@ -57,9 +57,11 @@ func Choose(r Request, messages []archive.Message) *Layout {
 	}
 	l.addSortKey()
 
+	// A page shows equal bodies too, or a second message would take the column away. An export's columns must not change.
+	showsEqual := onlyConstants || r.Page != nil
 	if body.matched {
 		l.add(Column{Path: bodyPath, Required: true, prefix: bodyPrefix})
-	} else if body.varies || (body.isText && onlyConstants) || len(messages) == 0 {
+	} else if body.varies || (body.isText && showsEqual) || len(messages) == 0 {
 		l.add(Column{Path: bodyPath, Required: true, Rank: rankBody, prefix: bodyPrefix})
 	}
 	if len(r.Chosen) == 0 {
