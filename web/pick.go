@@ -6,6 +6,7 @@ import (
 	"crypto/subtle"
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -22,7 +23,7 @@ import (
 // servePick opens a source or ends one, or has more looked at of one. As secure sees to, the form
 // is a page's of this explorer; its token is of this run.
 func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
-	r.Body = http.MaxBytesReader(w, r.Body, 16<<10)
+	r.Body = http.MaxBytesReader(w, r.Body, 256<<10) // a copy's keys can be many
 	if err := r.ParseForm(); err != nil {
 		return params.Invalid("form", "The form data is not valid.")
 	}
@@ -30,14 +31,15 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	action := source.PeekAction(form.Get("do"))
 	steers := slices.Contains([]source.PeekAction{
 		"more", source.Refresh, source.ScanAll, source.StopScan, source.Release, source.AcceptCount,
-		source.WidenCopy, source.TakeSample, source.StopSampling, source.ReadBacklog, source.MarkUnused,
+		source.TakeSample, source.StopSampling, source.ReadBacklog, source.MarkUnused,
 	}, action)
-	// Without a source, "copy" opens the copy of an exchange.
-	steers = steers || (action == source.AcceptCopy && form.Has("source"))
+	// Without a source, these open the copy of an exchange.
+	copies := action == source.AcceptCopy || action == source.WidenCopy
+	steers = steers || (copies && (form.Has("source") || !form.Has("exchange")))
 	if s.cfg.Pick == nil && !steers {
 		return errNoPick
 	}
-	if (action == source.AcceptCopy || action == source.WidenCopy) && !s.mayCopy(r) {
+	if copies && !s.mayCopy(r) {
 		return errNoPick
 	}
 	if !s.isToken(form.Get("token")) {
@@ -66,7 +68,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		}
 	case do == "all" && s.cfg.Overview != nil:
 		if err := s.cfg.Overview.ReadAll(r.Context()); err != nil {
-			return s.queuesPage(w, r, Look{}, false, &sentenceError{errPick, sentence(err)})
+			return s.queuesPage(w, r, Look{}, &sentenceError{errPick, sentence(err)})
 		}
 		if s.primaryName() != "" {
 			links.Scope = address.BesidePrimary
@@ -92,14 +94,13 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	case do == shell.OpenExchange, do == shell.OpenAllTraffic: // the source's own page asks about a risk
 		look = Look{VHost: look.VHost, AllTraffic: true}
 		if do == shell.OpenExchange {
-			look = Look{VHost: look.VHost, Exchange: form.Get("exchange"), AsRouted: true}
+			look = Look{VHost: look.VHost, Exchange: form.Get("exchange")}
 		}
 		name, err = s.cfg.Pick.Open(look)
-	case do == "copy":
-		look = Look{VHost: look.VHost, Exchange: form.Get("exchange"), Key: form.Get("key")}
-		name, err = s.openCopy(r.Context(), look, form.Has("anyway"))
-		if _, asks := errors.AsType[copyQuestion](err); asks {
-			return s.queuesPage(w, r, look, true, err)
+	case copies:
+		look = Look{VHost: look.VHost, Exchange: form.Get("exchange")}
+		if look.Copy, err = copyRequest(form); err == nil {
+			name, err = s.cfg.Pick.Open(look)
 		}
 	default:
 		return params.Invalid("form", "The form data is not valid.")
@@ -108,7 +109,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		if !errors.Is(err, errPick) {
 			err = &sentenceError{errPick, sentence(err)}
 		}
-		return s.queuesPage(w, r, look, look.Exchange != "" && !look.AsRouted, err)
+		return s.queuesPage(w, r, look, err)
 	}
 	first := s.pageAfterOpening(r.Context(), name, shell.Section(form.Get("back")) == shell.SectionFailures)
 	if then != "" {
@@ -157,9 +158,15 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	}
 
 	respond.Pause(r.Context())
-	if action == "more" {
+	switch action {
+	case "more":
 		err = steered.LookOn(name)
-	} else {
+	case source.WidenCopy:
+		var request *source.CopyRequest
+		if request, err = copyRequest(r.PostForm); err == nil {
+			err = steered.Widen(name, *request)
+		}
+	default:
 		err = steered.Peek(name, action)
 	}
 	if err != nil {
@@ -225,28 +232,18 @@ func disturbs(checked source.Preflight) bool {
 	return checked.Consumers == 0 && slices.ContainsFunc(checked.Findings, source.Finding.Disturbs)
 }
 
-// copyQuestion is the refusal of a copy that the user may overrule.
-type copyQuestion struct{ source.Preflight }
-
-func (q copyQuestion) Error() string { return q.Refusal }
-
-// openCopy accepts only the risks that the dialog asks about.
-func (s *Server) openCopy(ctx context.Context, l Look, anyway bool) (name string, err error) {
-	checked, err := s.preflight(ctx, l)
-	switch {
-	case err != nil:
-		return "", err
-	case checked.Verdict == source.Refuse && !checked.CopyConfirmable():
-		return "", &sentenceError{errPick, checked.Refusal}
-	case checked.Verdict == source.Refuse && !anyway:
-		return "", copyQuestion{checked}
+// copyRequest reads the step of a source.CopyOffer. The field key has one key, as it is.
+func copyRequest(form url.Values) (*source.CopyRequest, error) {
+	keys, err := source.SplitKeys(form.Get("keys"))
+	if form.Has("key") {
+		keys = append(keys, form.Get("key"))
 	}
 
-	for _, f := range checked.Refused() {
-		l.AcceptMandatory = l.AcceptMandatory || f.Risk == source.RiskMandatory
-		l.AcceptAlternate = l.AcceptAlternate || f.Risk == source.RiskAlternate
+	request := &source.CopyRequest{Keys: keys}
+	for _, risk := range form["accept"] {
+		request.Accept = append(request.Accept, source.Risk(risk))
 	}
-	return s.cfg.Pick.Open(l)
+	return request, err
 }
 
 // openChecked opens a source unless the preflight check refuses it.

@@ -88,7 +88,7 @@ func TestAClickOpensAnExchangeOrAllTrafficUnasked(t *testing.T) {
 	f.pick(own, "token", f.token, "do", "exchange", "vhost", "shop", "exchange", "notify").want(http.StatusSeeOther)
 	f.pick(own, "token", f.token, "do", "traffic", "vhost", "shop", "queue", "billing").want(http.StatusSeeOther)
 
-	want := []Look{{VHost: "shop", Exchange: "notify", AsRouted: true}, {VHost: "shop", AllTraffic: true}}
+	want := []Look{{VHost: "shop", Exchange: "notify"}, {VHost: "shop", AllTraffic: true}}
 	if !slices.Equal(p.asked, want) {
 		t.Errorf("got %+v, want %+v", p.asked, want)
 	}

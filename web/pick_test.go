@@ -31,6 +31,10 @@ func askingToCopy(t *testing.T, change func(*Config)) (*fixture, *atomic.Int64) 
 			}
 			return nil
 		}
+		c.Sources[0].Widen = func(source.CopyRequest) error {
+			consents.Add(1)
+			return nil
+		}
 		change(c)
 	})
 	return f, &consents
@@ -90,10 +94,15 @@ func TestCopyAnywayNeedsPickOrAnOperator(t *testing.T) {
 					}
 				}
 
-				consents.Store(0)
-				got := f.pick(header, "do", "copy", "source", "orders", "token", f.token)
-				if (got.StatusCode == http.StatusSeeOther) != u.allowed || (consents.Load() == 1) != u.allowed {
-					t.Errorf("%s, who is allowed: %t, got %d after %d consents", u.name, u.allowed, got.StatusCode, consents.Load())
+				for _, do := range []source.PeekAction{source.AcceptCopy, source.WidenCopy} {
+					consents.Store(0)
+					got := f.pick(header, "do", string(do), "source", "orders", "token", f.token)
+					if (got.StatusCode == http.StatusSeeOther) != u.allowed || (consents.Load() == 1) != u.allowed {
+						t.Errorf("%s, who is allowed: %t, got %d for %s after %d consents", u.name, u.allowed, got.StatusCode, do, consents.Load())
+					}
+				}
+				if f.cfg.Pick == nil {
+					f.pick(header, "do", string(source.WidenCopy), "exchange", "logs", "token", f.token).want(http.StatusForbidden)
 				}
 
 				for _, do := range []source.PeekAction{source.ReadBacklog, source.TakeSample, source.Release, source.AcceptCount} {

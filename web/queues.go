@@ -2,7 +2,6 @@ package web
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"strings"
 	"time"
@@ -30,13 +29,11 @@ type Look struct {
 	// KeepOthers closes no source to make room, since the queue is opened for a search that they may have matches of.
 	KeepOthers bool
 
-	Exchange, Key string // for copies; Queue is empty
-	// AsRouted copies Exchange with the bindings that it has, and not with Key.
-	AsRouted bool
+	// Exchange is copied with the bindings that it has, or as Copy asks if that is set. Queue is empty.
+	Exchange string
+	Copy     *source.CopyRequest
 	// AllTraffic copies the whole virtual host.
 	AllTraffic bool
-	// AcceptMandatory and AcceptAlternate accept those risks of a copy.
-	AcceptMandatory, AcceptAlternate bool
 }
 
 // Picker opens and ends sources. Its errors are plain sentences.
@@ -44,7 +41,8 @@ type Picker interface {
 	Rules() PickRules
 	// Preflight checks what opening a source would do, without opening it.
 	Preflight(ctx context.Context, l Look) (source.Preflight, error)
-	// Open starts a source and returns its name. It never removes a message from a queue.
+	// Open starts a source and returns its name. It never removes a message from a queue. With a Copy it returns once
+	// that is bound, also by a source that was open already.
 	Open(l Look) (name string, err error)
 	// Exchanges lists those that can be opened. It needs the management API.
 	Exchanges(ctx context.Context) (source.Exchanges, error)
@@ -76,13 +74,13 @@ const maxQueueName = 255
 // serveQueues lists the broker's queues.
 func (s *Server) serveQueues(w http.ResponseWriter, r *http.Request) error {
 	v := r.URL.Query()
-	asked := Look{VHost: v.Get("vhost"), Queue: v.Get("look"), Exchange: v.Get("exchange")}
-	return s.queuesPage(w, r, asked, v.Get("copy") == "1", nil)
+	asked := Look{VHost: v.Get("vhost"), Queue: v.Get("look")}
+	return s.queuesPage(w, r, asked, nil)
 }
 
 // queuesPage is that page; asked is the source that is about to be opened, failed why the last
 // thing could not be done.
-func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, copies bool, failed error) error {
+func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, failed error) error {
 	look := asked.Queue
 	if s.cfg.Queues == nil {
 		return errNoQueues
@@ -115,11 +113,6 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		if isSearch(p.Pick.Then) {
 			p.Pick.Replaces = ""
 		}
-		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
-		if question, asks := errors.AsType[copyQuestion](failed); asks {
-			p.Preflight = question.Preflight
-			failed = nil
-		}
 		if look != "" {
 			found, err := s.queue(r.Context(), asked)
 			if err == nil {
@@ -132,7 +125,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 			}
 		}
 	}
-	if p.Look == nil && !p.Copy {
+	if p.Look == nil {
 		if err := s.listQueues(r, lister, &p); err != nil && failed == nil {
 			failed = &sentenceError{errPick, sentence(err)}
 		}
@@ -150,7 +143,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	page.Search = shell.Search{OfQueues: !p.Unlisted, Text: p.Find}
 	page.Title = p.Title()
 	page.Section = shell.SectionQueues
-	if p.Look == nil && !p.Copy && r.Method == http.MethodGet {
+	if p.Look == nil && r.Method == http.MethodGet {
 		page.Current = s.keepCurrent(&req, "")
 		page.Current.Every = queuesEvery
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -171,7 +172,7 @@ func TestLookSaysWhatItDoes(t *testing.T) {
 		})
 	}
 	f := picking(t, &fakePicker{rules: rules})
-	f.get("/queues?copy=1").want(http.StatusOK).wantText("The exchange is checked first.", `name="exchange"`)
+	f.get("/queues?copy=1").want(http.StatusOK)
 	f.get("/queues?look=gone").want(http.StatusConflict).wantText("does not know queue")
 }
 
@@ -205,8 +206,8 @@ func TestPickOpensAndEnds(t *testing.T) {
 	send("do", "copy", "exchange", "e", "key", "#").want(http.StatusSeeOther)
 	send("do", "look", "queue", "gone").want(http.StatusConflict).wantText("does not know queue")
 	send("do", "steal").want(http.StatusBadRequest)
-	want := []Look{{Queue: "orders.dlq"}, {Queue: "<b>", Stream: true, From: "first"}, {Exchange: "e", Key: "#"}}
-	if !slices.Equal(p.asked, want) {
+	want := []Look{{Queue: "orders.dlq"}, {Queue: "<b>", Stream: true, From: "first"}, {Exchange: "e", Copy: &source.CopyRequest{Keys: []string{"#"}}}}
+	if !reflect.DeepEqual(p.asked, want) {
 		t.Errorf("asked for %+v", p.asked)
 	}
 	send("do", "end", "source", "a").want(http.StatusSeeOther).wantHeader("Location", "/queues")

@@ -61,7 +61,7 @@ func (s *Server) routes() []route {
 	pick := &api.Form{
 		Summary:  "Opens or closes a source, reads all dead-letter queues, or scans, releases or rereads a queue",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "do", "vhost", "queue", "from", "exchange", "key", "source", "accept", "back"},
+		Fields:   []string{"token", "do", "vhost", "queue", "from", "exchange", "key", "keys", "source", "accept", "back"},
 		Redirect: "to the source, or back to the queues",
 	}
 	readOnce := &api.Form{

@@ -23,7 +23,7 @@ func withPublishCommand(managementURL, exchange, key string) func(source.Status)
 		` payload='hello' properties='{"headers":{"tenant":"acme"}}'`
 
 	return func(s source.Status) source.Status {
-		if !s.CopiesQueue() && s.NotCopied() == nil { // such a copy does not see the default exchange, or every key
+		if !s.CopiesQueue() && s.NotCopied() == nil && s.CopyOffer == nil { // such a copy does not see the default exchange, or every key
 			s.PublishCommand = "rabbitmqadmin " + adminOptions(api, s) + arguments
 		}
 		return s

@@ -142,16 +142,16 @@ func TestNodeThePageAsksBeforeACopyThatWidensRouting(t *testing.T) {
 	a.exchange("shop", amqp.ExchangeTopic, "q", "order.placed")
 	site, end := startPicking(t, a.url)
 	defer end()
-	_, token, _ := strings.Cut(string(get(t, site+"/queues?copy=1", http.StatusOK)), `name="token" value="`)
+	_, token, _ := strings.Cut(string(get(t, site+"/queues", http.StatusOK)), `name="token" value="`)
 	token, _, _ = strings.Cut(token, `"`)
 	form := url.Values{"token": {token}, "do": {"copy"}, "exchange": {"shop"}, "key": {"order.#"}}
 
-	wantSaid(t, postForm(t, site+"/queues", form), "mandatory flag", "Copy anyway")
+	wantSaid(t, postForm(t, site+"/queues", form), "mandatory flag")
 	if got := getJSON[struct{ Sources []checkedSource }](t, site+"/api/sources").Sources; len(got) > 0 {
 		t.Fatalf("before the consent: got %+v, want no source", got)
 	}
 
-	form.Set("anyway", "1")
+	form.Set("accept", "mandatory")
 	postForm(t, site+"/queues", form)
 	sourcesWhen(t, site, "it copies", func(s checkedSource) bool { return s.State == "consuming" })
 }

@@ -299,6 +299,7 @@ func brokerRemedies() broker.Remedies {
 		Stream:     "read it with --stream, or with --offset and without --mode",
 		NoStream:   "read it with --queue and without --offset",
 		Offset:     "restart with a higher --offset",
+		Exchange:   "copy its messages with --exchange NAME",
 		Key:        "name a key that a queue is bound with, in --binding KEY",
 		Binding:    "exclude it with other --binding keys",
 		ScanMemory: "restart with a larger --memory, or with --history DIR and enough --history-size",

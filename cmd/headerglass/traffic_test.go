@@ -98,15 +98,15 @@ func TestNodeAnExchangeWithoutALastingQueueHasAWayOut(t *testing.T) {
 	page := func(url string) string { return html.UnescapeString(string(get(t, url, http.StatusOK))) }
 
 	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--exchange", "news")
-	sourcesWhen(t, site, "it binds nothing", copying(0))
-	wantSaid(t, page(site+"/"), "leads to no lasting queue", "To copy those too, add --accept mandatory.")
+	notes := sourcesWhen(t, site, "it binds nothing", copying(0)).Notes
+	wantSaid(t, strings.Join(notes, " "), "leads to no lasting queue", "To copy those too, add --accept mandatory.")
 	end()
 
 	w, end := a.follow("--amqp", a.url, "--management", a.management, "--pick")
 	defer end()
 	w.post("/queues", url.Values{"do": {"exchange"}, "exchange": {"ticks"}}, nil)
 	sourcesWhen(t, w.site, "it binds nothing", copying(0))
-	wantSaid(t, page(w.site+"/s/ticks/"), "Nothing is copied", "Copy with a key of your own…")
+	wantSaid(t, page(w.site+"/s/ticks/"), `name="keys"`, `value="k"`)
 
 	w.post("/queues", url.Values{"do": {"copy"}, "exchange": {"ticks"}, "key": {"k"}}, nil)
 	sourcesWhen(t, w.site, "it binds the key", copying(1))

@@ -34,10 +34,6 @@ type LeftOut struct {
 	Text string
 	// Asks is set while nothing is bound before AcceptCopy. Text then names the risk.
 	Asks bool
-	// WiderCost says in a sentence what WidenCopy would change for applications. It is empty unless that is offered.
-	WiderCost string
-	// Remedy is a sentence on how to get either without the page's button, or is empty.
-	Remedy string
 	// Tracing says how the firehose would show them, or why not. It is nil for the copy of one exchange.
 	Tracing *TraceOffer
 }

@@ -15,6 +15,10 @@ type CopyOffer struct {
 	Exchange string
 	// ByKey is set for a direct exchange, which has no wildcard. The step then takes keys, and does not copy everything.
 	ByKey bool
+	// TakesKeys is set if keys can be given instead, as for a topic exchange or one of unknown type. ByKey implies it.
+	TakesKeys bool
+	// Taken is set while Keys are being copied as a page has asked, so that the step only changes them.
+	Taken bool
 	// Listed is set if the management API has shown the exchange's bindings.
 	Listed bool
 	// Keys are those being copied, or else those that are bound now, also by temporary subscribers.
@@ -34,6 +38,25 @@ func (o *CopyOffer) Accepts() (risks []Risk) {
 	}
 	return risks
 }
+
+// CopyRequest takes the step of a CopyOffer.
+type CopyRequest struct {
+	// Keys replace those that are being copied. Without any, everything is copied.
+	Keys []string
+	// Accept has the risks that the user has seen beside the button.
+	Accept []Risk
+}
+
+// Bindings returns the binding keys that the copy needs.
+func (r *CopyRequest) Bindings() []string {
+	if len(r.Keys) == 0 {
+		return []string{"#"}
+	}
+	return r.Keys
+}
+
+// mostKeys bounds the keys of a field, since each binding is a write to the broker's metadata store.
+const mostKeys = 1000
 
 // JoinKeys writes binding keys on one line, separated by commas. It quotes those that [SplitKeys] would misread.
 func JoinKeys(keys []string) string {
@@ -62,6 +85,9 @@ func SplitKeys(line string) (keys []string, err error) {
 		}
 		if !slices.Contains(keys, key) {
 			keys = append(keys, key)
+		}
+		if len(keys) > mostKeys {
+			return nil, fmt.Errorf("a copy is limited to %d keys", mostKeys)
 		}
 	}
 	return keys, nil

@@ -104,16 +104,6 @@ func (p Preflight) Confirmable() bool {
 	return p.Verdict == Refuse
 }
 
-// CopyConfirmable is Confirmable for the copy of an exchange, which is refused only for what could not be checked.
-func (p Preflight) CopyConfirmable() bool {
-	for _, f := range p.Refused() {
-		if f.Known || (f.Risk != RiskMandatory && f.Risk != RiskAlternate) {
-			return false
-		}
-	}
-	return p.Verdict == Refuse
-}
-
 // Harmless reports whether the check has run and found no risk.
 func (p Preflight) Harmless() bool {
 	for _, f := range p.Findings {

@@ -28,7 +28,7 @@ const (
 	AcceptCount PeekAction = "accept"
 	// AcceptCopy answers the CopyQuestion of Following or Sampling with yes, or a LeftOut that Asks.
 	AcceptCopy PeekAction = "copy"
-	// WidenCopy accepts the WiderCost of a LeftOut.
+	// WidenCopy takes the step of a CopyOffer, with a CopyRequest.
 	WidenCopy PeekAction = "copy-all"
 	// Refresh reads again what is Refreshable, also where that counts as a delivery.
 	Refresh PeekAction = "refresh"

@@ -444,7 +444,6 @@ var parameters = [...]Parameter{
 	{Name: "vhost", Meaning: "the virtual host, where the explorer covers several", Pages: OnQueues},
 	{Name: "look", Meaning: "the queue to open", Pages: OnQueues},
 	{Name: "then", Meaning: "the page of that queue to show once it is open, such as /m/7?q=retries", Pages: OnQueues},
-	{Name: "copy", Meaning: "1: an exchange is about to be copied", Pages: OnQueues, Values: []string{"1"}},
 	{Name: "base64", Meaning: "the bytes, as base64", Pages: OnPaste},
 	{Name: "z", Meaning: "the bytes, deflated, as base64", Pages: OnPaste},
 	{Name: "read", Meaning: "what the bytes were given as: hex, hexdump, base64, export", Pages: OnPaste},

@@ -93,9 +93,6 @@ func typeOf(x source.Exchange) string {
 	return x.Type
 }
 
-// readsKeys reports whether a binding's key makes a difference.
-func readsKeys(x source.Exchange) bool { return x.Type != "fanout" && x.Type != "headers" }
-
 // ratesKnown is false on a broker without statistics, where every exchange looks idle. Only its queues tell.
 func (l *lists) ratesKnown() bool {
 	ofDeadLetters := slices.ContainsFunc(l.All.Queues, func(q source.DeadLetterQueue) bool { return !q.RatesUnknown })

@@ -118,7 +118,7 @@ func (l *lists) total() int { return max(l.Total, len(l.All.Queues)+len(l.All.Re
 
 // answered is false if there are no counts to show.
 func (l *lists) answered() bool {
-	return !l.Unlisted && l.Look == nil && !l.Copy && (l.total() > 0 || l.Error == "")
+	return !l.Unlisted && l.Look == nil && (l.total() > 0 || l.Error == "")
 }
 
 // origin says where the counts are from.

@@ -45,9 +45,6 @@ type Page struct {
 	Look *source.Queue
 	// Preflight is the result of the check for Look; the zero value if it has not run.
 	Preflight source.Preflight
-	// Copy: an exchange is about to be copied with the user's own key. Exchange and Key are what the form last held.
-	Copy          bool
-	Exchange, Key string
 	// Error is why the last thing could not be done; "": it could, or there was none.
 	Error string
 }
@@ -199,16 +196,6 @@ func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 		return "Reading a queue with a delivery limit is not allowed."
 	}
 	return ""
-}
-
-// copies says what a copy of an exchange does.
-func (p *Pick) copies() []string {
-	return []string{
-		"From now on, the broker copies the exchange's messages to a temporary queue owned by headerglass.",
-		"The exchange is checked first. The copy is refused if it is known to take messages from a consumer or " +
-			"from an alternate exchange. If no queue has the same binding, you are asked first.",
-		"The copy stops " + p.when() + ". The temporary queue is then deleted.",
-	}
 }
 
 // hold is a duration in words: 15 minutes, 90 seconds.

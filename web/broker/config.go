@@ -64,6 +64,8 @@ type Config struct {
 	Exchange     string
 	Bindings     []string
 	KeepsRouting bool
+	// Requested has such a source begin as after [Consumer.Widen], so that it stores no other message first.
+	Requested *source.CopyRequest
 	// AllTraffic makes source.Copy show the whole virtual host, which needs the management API.
 	AllTraffic bool
 	// CopyMaxLength and CopyMaxBytes bound the copy's queue on the broker, in messages and body
@@ -176,14 +178,6 @@ type Config struct {
 	sharesWith *Consumer // of a private queue: the reader of the queue, which has loaded the history
 	// traceSuffices lets the copy of a queue run although none of its bindings can be copied.
 	traceSuffices bool
-}
-
-// Keys returns the binding keys of an exchange's copy.
-func (cfg *Config) Keys() []string {
-	if len(cfg.Bindings) == 0 {
-		return []string{"#"}
-	}
-	return cfg.Bindings
 }
 
 // listsBindings reports whether a copy cannot begin without the management API.

@@ -56,7 +56,10 @@ type Consumer struct {
 	left     leftMarks
 	// copyHistory belongs to the copier of the open connection.
 	copyHistory copyHistory
-	consent     routedConsent
+	requests    *copyRequests
+	// windowAccepted is source.AcceptCopy for a routed copy. It is not in Config.Accept, where consent to the seconds
+	// after a binding's removal would pass for consent to starve an alternate exchange for good.
+	windowAccepted atomic.Bool
 	// delivered belongs to Run, and to the reader goroutine of the one connection that Run has
 	// open.
 	delivered *delivered
@@ -116,6 +119,7 @@ func newConsumer(cfg Config) (*Consumer, error) {
 	c.initial = cfg
 	c.initial.Name = "headerglass counts"
 	c.delivered = newDelivered(cfg)
+	c.requests = newCopyRequests(cfg.Requested)
 	c.expiry = newExpiry()
 	c.delay = &delayCheck{}
 	c.flow, c.scan = &flow{most: cfg.Prefetch}, newScanner(cfg.Scan)
@@ -168,7 +172,7 @@ func (cfg *Config) complete() error {
 		cfg.Mode = source.Peek
 	}
 	if len(cfg.Bindings) == 0 {
-		cfg.Bindings = cfg.Keys()
+		cfg.Bindings = []string{"#"}
 		cfg.namesNoKey = true
 	}
 	if cfg.Logger == nil {
@@ -186,7 +190,6 @@ func (cfg *Config) complete() error {
 	if cfg.AcceptRedeliveryCount {
 		cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskRedeliveryCount)
 	}
-	const maxName = 255 // bytes of a short string
 	switch {
 	case cfg.Archive == nil:
 		return errors.New("there is no archive to write to")
@@ -214,15 +217,27 @@ func (cfg *Config) complete() error {
 		return errors.New(remedied(
 			"drain removes messages from the queue and would keep them in memory only", cfg.Remedies.Loss))
 	}
-	for _, name := range append([]string{cfg.Queue, cfg.Exchange, cfg.Username}, cfg.Bindings...) {
+	for _, name := range []string{cfg.Queue, cfg.Exchange, cfg.Username} {
 		if !utf8.ValidString(name) {
-			return errors.New("a queue, exchange, binding key or user name is not UTF-8")
+			return errors.New("a queue, exchange or user name is not UTF-8")
 		}
 	}
 	if err := checkStreamFilter(cfg); err != nil {
 		return err
 	}
-	for _, key := range cfg.Bindings {
+	if cfg.Requested != nil {
+		return checkKeys(cfg.Requested.Keys)
+	}
+	return checkKeys(cfg.Bindings)
+}
+
+const maxName = 255 // bytes of a short string
+
+func checkKeys(keys []string) error {
+	for _, key := range keys {
+		if !utf8.ValidString(key) {
+			return errors.New("a binding key is not UTF-8")
+		}
 		if len(key) > maxName {
 			return fmt.Errorf("a binding key is limited to %d bytes", maxName)
 		}
@@ -248,11 +263,18 @@ func (c *Consumer) Run(ctx context.Context) error {
 	}
 	wait := &backoff{random: c.cfg.jitter}
 	var suggester queueSuggester
+	names := nameWatch{c: c}
 	tried := 0 // nodes, without a wait between them
 	for {
 		c.status.connecting()
 		began := c.now()
+		c.requests.take()
 		a, e := c.sessionWithinQuotas(ctx)
+		if e == nil {
+			c.requests.answer(errors.New("the copy has ended"))
+		} else if e.Kind != kindRestart {
+			c.requests.answer(e)
+		}
 		c.overQuota.Store(e != nil && e.overQuota)
 		c.reconsiderPool(a, e)
 		e = suggester.explain(ctx, &c.cfg, e)
@@ -341,12 +363,8 @@ func (c *Consumer) Run(ctx context.Context) error {
 			next = c.now().Add(v.wait)
 		}
 		c.status.failed(e, next)
-		timer := time.NewTimer(next.Sub(c.now()))
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if names.await(ctx, next); ctx.Err() != nil {
 			return nil
-		case <-timer.C:
 		}
 	}
 }

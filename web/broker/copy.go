@@ -27,9 +27,12 @@ type copier struct {
 	stopWatching func()
 
 	managed management.Facts
-	facts   preflight.Facts
-	plan    copyplan.Plan
-	bound   map[copyplan.ID]*copyplan.Binding
+	// exchange is what is known of the copied exchange itself. The facts of a routed copy cover those upstream too.
+	exchange preflight.Exchange
+	granted  *source.CopyRequest // what the plan follows; nil if no page has asked, or that is refused now
+	facts    preflight.Facts
+	plan     copyplan.Plan
+	bound    map[copyplan.ID]*copyplan.Binding
 
 	boundAt     time.Time // of the latest binding
 	checkedAt   time.Time // when the last check that passed began
@@ -45,12 +48,10 @@ type copier struct {
 	noTrace    string // why it is not bound to the firehose, as a sentence
 	traceBound bool   // guarded by session.subscribing
 	ending     atomic.Bool
-	question   string        // the risks for which the plan is withheld
-	wake       chan struct{} // asks for a check now
+	question   string // the risks for which the plan is withheld
 	history    *copyHistory
 	earlier    copyHistory // as the session found it
 
-	mayWiden    bool      // a routed copy may take "#" once the user agrees
 	tracedSince time.Time // as in source.AllTraffic
 	throttle    throttleWatch
 }
@@ -60,7 +61,7 @@ func (s *session) gatherCopy() *Error {
 	c := s.c
 	k := &copier{
 		s: s, cfg: &c.cfg, facts: s.facts, bound: map[copyplan.ID]*copyplan.Binding{},
-		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory, wake: make(chan struct{}, 1),
+		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory,
 	}
 	k.facts.Queue = preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit}
 	k.learn(s.managed)
@@ -89,15 +90,8 @@ func (k *copier) learn(m management.Facts) {
 		return
 	}
 	if !k.cfg.copiesQueue() {
-		deadLetters := x.CopyDeadLetters
-		*x = m.ExchangeFacts(k.cfg.Exchange, k.s.queue, b)
-		x.CopyDeadLetters = deadLetters
-		k.facts.Name = k.cfg.Exchange
-		k.facts.Bindings = k.cfg.Bindings
-
-		previous := k.plan
-		k.plan = copyplan.OfExchange(k.cfg.Exchange, k.cfg.Bindings, x.Type)
-		k.chooseRouted(m, previous)
+		k.exchange = m.ExchangeFacts(k.cfg.Exchange, k.s.queue, b)
+		k.planExchange()
 		return
 	}
 
@@ -109,6 +103,21 @@ func (k *copier) learn(m management.Facts) {
 		x.AtLeastOnce.Include(m.AtLeastOnce(exchange, b))
 	}
 	x.Alternate, x.AlternateOf = alternate.Answer, alternate.Name
+}
+
+// planExchange chooses the bindings of an exchange's copy, and the facts that they are checked by.
+func (k *copier) planExchange() {
+	k.exchange.CopyDeadLetters = k.facts.Exchange.CopyDeadLetters
+	k.facts.Exchange = k.exchange
+	k.facts.Name = k.cfg.Exchange
+	k.facts.Bindings = k.cfg.Bindings
+	if k.granted = k.grant(); k.granted != nil {
+		k.facts.Bindings = k.granted.Bindings()
+	}
+
+	previous := k.plan
+	k.plan = copyplan.OfExchange(k.cfg.Exchange, k.facts.Bindings, k.exchange.Type)
+	k.chooseRouted(previous)
 }
 
 func (k *copier) gatherQueue() *Error {
@@ -154,25 +163,28 @@ func (k *copier) unlisted(err error) *Error {
 
 func (k *copier) gatherExchange() *Error {
 	s := k.s
-	if _, e := s.permitted(func() error {
-		return s.ch.ExchangeDeclarePassive(k.cfg.Exchange, "", false, false, false, false, nil)
-	}); e != nil {
+	if _, e := s.permitted(func() error { return s.declareCopied(s.ch) }); e != nil {
 		return e
 	}
 
-	if x := &k.facts.Exchange; x.Type == "" && s.broker().Product == source.RabbitMQ {
-		if err := s.askExchangeByDeclare(x); err != nil {
+	if k.exchange.Type == "" && s.broker().Product == source.RabbitMQ {
+		if err := s.askExchangeByDeclare(k.cfg.Exchange, &k.exchange); err != nil {
 			return s.explain(err)
 		}
-		k.plan = copyplan.OfExchange(k.cfg.Exchange, k.cfg.Bindings, x.Type)
+		k.facts.Exchange.Type = k.exchange.Type // the kind of queue depends on it
 	}
-	return k.declareQueue()
+	if e := k.declareQueue(); e != nil {
+		return e
+	}
+	k.planExchange()
+	return nil
 }
 
 // check runs the preflight check. If the user may accept what it refuses, a follower's copy and a routed one
 // go on without those bindings.
 func (k *copier) check() *Error {
 	c := k.s.c
+	k.judgeRequest()
 	askable := windowRisks()
 	if c.copyAccepted.Swap(false) {
 		c.accept(askable...)
@@ -189,7 +201,11 @@ func (k *copier) check() *Error {
 		}
 	}
 	k.question = strings.Join(texts, " ")
-	return c.checkAccepting(&facts, k.accepted())
+	refusal := c.checkAccepting(&facts, k.accepted())
+	if refusal != nil {
+		c.status.offering(k.offer(true))
+	}
+	return refusal
 }
 
 // wanted returns the bindings to have now.

@@ -16,9 +16,11 @@ import (
 
 // watch repeats the preflight check and follows the bindings until end is called. It does nothing for nil.
 func (k *copier) watch(ctx context.Context) {
-	if k == nil || (k.s.c.api() == nil && !k.cfg.seeks()) {
+	if k == nil || (k.s.c.api() == nil && !k.cfg.seeks() && !k.cfg.mayRoute()) {
 		return
 	}
+	requests := k.s.c.requests
+	requests.answer(nil) // the session has begun with it
 
 	var watching sync.WaitGroup
 	ctx, cancel := context.WithCancel(ctx)
@@ -30,20 +32,47 @@ func (k *copier) watch(ctx context.Context) {
 	watching.Go(func() {
 		watch := k.s.c.host.api.Watch(k.s.c.subject(k.s.queue))
 		defer watch.Close()
+		for k.cfg.mayRoute() && k.s.c.api() == nil && ctx.Err() == nil {
+			if requests.sleep(ctx, time.After(time.Second)) {
+				requests.take()
+				if !k.conclude(ctx, k.bindRequest(ctx)) {
+					return
+				}
+			}
+		}
+
 		var probe existenceProbe
-		for snapshot := watch.Next(ctx, k.wake); snapshot != nil; snapshot = watch.Next(ctx, k.wake) {
+		for snapshot := watch.Next(ctx, requests.wake); snapshot != nil; snapshot = watch.Next(ctx, requests.wake) {
+			requests.take()
 			e := k.recheck(ctx, snapshot, &probe)
 			if e == nil {
 				e = k.checkThrottling(snapshot.Stats(k.s.queue))
 			}
-			if e != nil {
-				k.s.sink.stop(e)
+			if !k.conclude(ctx, e) {
 				return
 			}
-			k.report()
 			k.s.c.learnQuotas(ctx, limitsEvery)
 		}
 	})
+}
+
+// conclude publishes the result of a check, and reports whether the copy goes on. If it does not, Run answers a request.
+func (k *copier) conclude(ctx context.Context, e *Error) bool {
+	if e != nil {
+		k.s.sink.stop(e)
+		return false
+	}
+
+	k.report()
+	switch requests := k.s.c.requests; {
+	case ctx.Err() != nil: // binding may have been cut short
+		return false
+	case k.trouble != "":
+		requests.answer(errors.New(k.trouble))
+	default:
+		requests.answer(nil)
+	}
+	return true
 }
 
 func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot, probe *existenceProbe) *Error {
@@ -127,7 +156,7 @@ func (k *copier) mayDivert() bool {
 func (k *copier) recheckFailed(ctx context.Context, err error, probe *existenceProbe) (e *Error) {
 	c := k.s.c
 	if k.managed.Err != nil { // it has never answered, and the preflight check has warned of what is unknown
-		return nil
+		return k.bindRequest(ctx)
 	}
 
 	_, deleted := errors.AsType[management.NotListedError](err)
@@ -174,8 +203,12 @@ func (p *existenceProbe) deleted(k *copier) bool {
 // declareCopied declares the copied queue or exchange passively.
 func (s *session) declareCopied(ch *amqp.Channel) error {
 	if cfg := &s.c.cfg; !cfg.copiesQueue() {
-		return ch.ExchangeDeclarePassive(cfg.Exchange, "", false, false, false, false, nil)
+		return declareExchangePassive(ch, cfg.Exchange)
 	}
 	_, err := declarePassive(ch, s.c.cfg.Queue)
 	return err
+}
+
+func declareExchangePassive(ch *amqp.Channel, name string) error {
+	return ch.ExchangeDeclarePassive(name, "", false, false, false, false, nil)
 }

@@ -41,6 +41,8 @@ func (k *copier) countDropped(own *management.Stats) {
 // copyReport is a copy's part of the status.
 type copyReport struct {
 	source.Copying
+	offer      *source.CopyOffer
+	remedy     string // a sentence on how to copy what is LeftOut without a page
 	notes      []string
 	dropped    uint64
 	whileEmpty string // a note that the first message disproves
@@ -61,6 +63,7 @@ func (k *copier) report() {
 	r := copyReport{dropped: k.history.dropped, Copying: source.Copying{
 		Bindings: len(k.bound), Skipped: len(k.plan) - len(k.wanted()), Tracing: k.managed.Tracing == yes,
 	}}
+	r.offer = k.offer(false)
 	for _, note := range []string{k.trouble, k.history.diverted} {
 		if note != "" {
 			r.notes = append(r.notes, note)
@@ -130,7 +133,7 @@ func (r *copyReport) describe(s *source.Status, c *Consumer, lostAt time.Time) {
 		r.describeTraffic(s, lostAt)
 	}
 	if r.LeftOut != nil {
-		s.AddNote(source.NoteLeftOut, leftOutNote(r.LeftOut))
+		s.AddNote(source.NoteLeftOut, leftOutNote(r.LeftOut, r.remedy))
 		if r.LeftOut.Asks && s.State == source.Consuming { // its queue is read, but has no binding
 			s.State = source.AwaitingConsent
 		}
@@ -155,10 +158,10 @@ func (r *copyReport) describe(s *source.Status, c *Consumer, lostAt time.Time) {
 }
 
 // leftOutNote is for the log and the API, which have no place for the offers.
-func leftOutNote(left *source.LeftOut) string {
+func leftOutNote(left *source.LeftOut, remedy string) string {
 	switch {
 	case left.Tracing == nil:
-		return strings.TrimSpace(left.Text + " " + left.Remedy)
+		return strings.TrimSpace(left.Text + " " + remedy)
 	case left.Tracing.Obstacle != "":
 		return left.Text + " " + left.Tracing.Obstacle
 	}

@@ -5,51 +5,38 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/copyplan"
-	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // A page that is given no binding key need not wait for consent to "#". It makes a routed copy: one with the bindings
-// that already lead to lasting queues. That misses the messages that no such queue gets, and so offers "#".
+// that already lead to lasting queues. That misses the messages that no such queue gets, and so offers more: see copy_request.go.
 
-// routedConsent is what the user of a routed copy has agreed to. It is not in Config.Accept, where consent to the
-// seconds after a binding's removal would pass for consent to starve an alternate exchange for good.
-type routedConsent struct {
-	window atomic.Bool // source.AcceptCopy
-	wide   atomic.Bool // source.WidenCopy
-}
-
-const widerCost = "Publishers that set mandatory then no longer get them back."
-
-// mayRoute reports whether a routed copy may stand in for "#". A command's copy stays as it was asked for.
+// mayRoute reports whether a routed copy may stand in for "#", and a page may ask for other keys. A command's copy
+// stays as it was asked for.
 func (cfg *Config) mayRoute() bool {
 	return cfg.Exchange != "" && cfg.namesNoKey && cfg.Asks && !cfg.ExitOnError && !preflight.FedByBroker(cfg.Exchange)
 }
 
-func (k *copier) mayRoute(m management.Facts) bool {
-	known := m.Bindings != nil && m.Topology.Routes().Complete()
-	harmless := preflight.RoutesToOneQueue(k.facts.Exchange.Type) == no
+func (k *copier) mayRoute() bool {
+	known := k.managed.Bindings != nil && k.managed.Topology.Routes().Complete()
+	harmless := preflight.RoutesToOneQueue(k.exchange.Type) == no
 	return k.cfg.mayRoute() && known && harmless
 }
 
 // chooseRouted replaces the plan for "#" and its facts, unless that may run. previous is the plan of the last check.
-func (k *copier) chooseRouted(m management.Facts, previous copyplan.Plan) {
+func (k *copier) chooseRouted(previous copyplan.Plan) {
 	k.facts.Routed = false
-	k.mayWiden = false
-	if !k.mayRoute(m) {
+	if !k.mayRoute() || k.granted != nil {
 		return
 	}
 
+	m := k.managed
 	x := &k.facts.Exchange
-	hasWildcard := slices.Contains([]string{routing.Topic, routing.Fanout, routing.Headers}, x.Type)
-	k.mayWiden = hasWildcard && x.Alternate == no && x.AtLeastOnce.Answer == no && k.passes(source.RiskMandatory)
-	chosen := k.mayWiden && k.s.c.consent.wide.Load()
-	if chosen || (!k.cfg.KeepsRouting && x.Type != routing.Direct && k.passes()) {
+	if !k.cfg.KeepsRouting && x.Type != routing.Direct && k.passes() {
 		return
 	}
 
@@ -60,18 +47,18 @@ func (k *copier) chooseRouted(m management.Facts, previous copyplan.Plan) {
 	x.AlternateOf = alternate.Name
 }
 
-// passes reports whether the facts pass the preflight check with these risks accepted too.
-func (k *copier) passes(accepted ...source.Risk) bool {
-	return preflight.Decide(&k.facts, slices.Concat(k.cfg.Accept, accepted), k.cfg.Remedies.forRisk).Verdict != source.Refuse
+// passes reports whether the facts pass the preflight check.
+func (k *copier) passes() bool {
+	return preflight.Decide(&k.facts, k.cfg.Accept, k.cfg.Remedies.forRisk).Verdict != source.Refuse
 }
 
 // accepted returns the risks that the user has accepted for the present plan.
 func (k *copier) accepted() []source.Risk {
-	switch consent := &k.s.c.consent; {
-	case k.facts.Routed && consent.window.Load():
+	switch {
+	case k.facts.Routed && k.s.c.windowAccepted.Load():
 		return slices.Concat(k.cfg.Accept, windowRisks())
-	case !k.facts.Routed && k.mayWiden && consent.wide.Load():
-		return append(slices.Clip(k.cfg.Accept), source.RiskMandatory)
+	case k.granted != nil: // grant has made sure that they cover no refusal that a button may not accept
+		return slices.Concat(k.cfg.Accept, k.granted.Accept)
 	}
 	return k.cfg.Accept
 }
@@ -82,7 +69,8 @@ func windowRisks() []source.Risk { return []source.Risk{source.RiskAlternate, so
 // reportRouted says what a routed copy misses.
 func (k *copier) reportRouted(r *copyReport) {
 	if k.question != "" {
-		r.LeftOut = &source.LeftOut{Text: "Nothing is copied yet. " + k.question, Asks: true, Remedy: toDo("continue", k.cfg.Remedies.Key)}
+		r.LeftOut = &source.LeftOut{Text: "Nothing is copied yet. " + k.question, Asks: true}
+		r.remedy = toDo("continue", k.cfg.Remedies.Key)
 		return
 	}
 	if k.plan.MatchesAll() {
@@ -94,9 +82,8 @@ func (k *copier) reportRouted(r *copyReport) {
 		text = fmt.Sprintf("Nothing is copied, because exchange %q leads to no lasting queue.", k.cfg.Exchange)
 	}
 	r.LeftOut = &source.LeftOut{Text: strings.TrimSpace(text + " " + skippedSentence(k.plan))}
-	if k.mayWiden && k.trouble == "" && !slices.ContainsFunc(k.plan, isDenied) {
-		r.LeftOut.WiderCost = widerCost
-		r.LeftOut.Remedy = toDo("copy those too", k.cfg.Remedies.forRisk(source.RiskMandatory))
+	if r.offer != nil && !r.offer.ByKey && slices.Equal(r.offer.Accepts(), []source.Risk{source.RiskMandatory}) {
+		r.remedy = toDo("copy those too", k.cfg.Remedies.forRisk(source.RiskMandatory))
 	}
 }
 
@@ -117,8 +104,8 @@ func skippedSentence(plan copyplan.Plan) string {
 	return "Some bindings are not copied: " + plan.BlindSpots() + "."
 }
 
-// consentToCopy takes the answer to what source.LeftOut offers. A second click finds the offer gone, and succeeds.
-func (c *Consumer) consentToCopy(action source.PeekAction) error {
+// consentToCopy takes the answer to what source.LeftOut asks. A second click finds the question gone, and succeeds.
+func (c *Consumer) consentToCopy() error {
 	if c.initial.AllTraffic { // it asks nothing else
 		if c.status.awaitsRestart() {
 			notify(c.reread)
@@ -126,22 +113,12 @@ func (c *Consumer) consentToCopy(action source.PeekAction) error {
 		return nil
 	}
 
-	var offer source.LeftOut
-	if left := c.status.boundCopy().LeftOut; left != nil {
-		offer = *left
-	}
-
-	given := &c.consent.window
-	offered := offer.Asks
-	if action == source.WidenCopy {
-		given = &c.consent.wide
-		offered = offer.WiderCost != ""
-	}
-	if !offered && !given.Load() {
+	left := c.status.boundCopy().LeftOut
+	if (left == nil || !left.Asks) && !c.windowAccepted.Load() {
 		return errors.New("there is nothing to accept")
 	}
 
-	given.Store(true)
-	notify(c.reading.Load().copier.wake) // it has read, since it has made an offer
+	c.windowAccepted.Store(true)
+	notify(c.requests.wake)
 	return nil
 }

@@ -59,7 +59,7 @@ func TestNodeCompatARoutedCopyChangesNoRouting(t *testing.T) {
 
 	r := run(t, c.clicked("events"))
 	left := r.untilLeftOut(t, "match no binding")
-	if s := r.Status(); left.WiderCost == "" || !s.Unseen().Missed || s.Copying.Bindings != 3 {
+	if s := r.Status(); s.CopyOffer == nil || !s.Unseen().Missed || s.Copying.Bindings != 3 {
 		t.Errorf("got %+v and %+v, want an offer, incomplete coverage and 3 bindings", left, s.Copying)
 	}
 
@@ -72,9 +72,7 @@ func TestNodeCompatARoutedCopyChangesNoRouting(t *testing.T) {
 	routed := []string{"events order.new", "events stock.low", "events user.a.b"}
 	r.untilBodies(t, routed...)
 
-	for range 2 { // a double click
-		must(t, r.Peek(source.WidenCopy))
-	}
+	r.doubleClick(t, r.untilOffer(t))
 	s := r.untilStatus(t, "nothing is left out", func(s source.Status) bool { return s.NotCopied() == nil && s.Copying.Bindings == 1 })
 	if !s.Unseen().Missed || s.StillMisses() {
 		t.Errorf("got %+v, want only the earlier time to be incomplete", s.Copying)
@@ -97,8 +95,9 @@ func TestNodeCompatARoutedCopyAsksBesideAnAlternateExchange(t *testing.T) {
 	}
 
 	must(t, r.Peek(source.AcceptCopy))
-	if left := r.untilLeftOut(t, "match no binding"); left.WiderCost != "" || r.Peek(source.WidenCopy) == nil {
-		t.Errorf("got %+v, want no way to starve the alternate exchange", left)
+	r.untilLeftOut(t, "match no binding")
+	if offer := r.untilOffer(t); offer.Refusal == "" || r.Widen(source.CopyRequest{Accept: widening()}) == nil {
+		t.Errorf("got %+v, want no way to starve the alternate exchange", offer)
 	}
 	c.sendMandatory(t, "events", "nothing", nil)
 	c.sendMandatory(t, "events", "order.new", nil)
@@ -121,8 +120,9 @@ func TestNodeCompatARoutedCopyOfEachType(t *testing.T) {
 	if s := fanout.Status(); s.Unseen().Missed {
 		t.Errorf("got %+v, want a whole copy of the fanout exchange", s.Copying)
 	}
-	if left := direct.untilLeftOut(t, "match no binding"); left.WiderCost != "" {
-		t.Errorf("got %+v, want no offer for a direct exchange", left)
+	direct.untilLeftOut(t, "match no binding")
+	if offer := direct.untilOffer(t); !offer.ByKey || !slices.Equal(offer.Keys, []string{"k"}) {
+		t.Errorf("got %+v, want the key of the direct exchange", offer)
 	}
 
 	headers.untilLeftOut(t, "match no binding")
@@ -140,7 +140,9 @@ func TestNodeCompatARoutedCopyNamesAnExchangeThatTheUserMayNotRead(t *testing.T)
 	cfg.URL = c.user(t, ".*", ".*")
 	c.node.Do(t, http.MethodPut, "permissions/"+c.vhost+"/user-"+c.vhost, map[string]string{"configure": ".*", "write": ".*", "read": "^(amq|headerglass)"})
 
-	if left := run(t, cfg).untilLeftOut(t, `may not read exchange "secret"`); left.WiderCost != "" {
-		t.Errorf("got %+v, want no offer that cannot work", left)
+	r := run(t, cfg)
+	r.untilLeftOut(t, `may not read exchange "secret"`)
+	if offer := r.Status().CopyOffer; offer != nil {
+		t.Errorf("got %+v, want no offer that cannot work", offer)
 	}
 }

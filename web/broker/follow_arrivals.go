@@ -158,7 +158,7 @@ func (f *follower) catchUp(ctx context.Context) bool {
 func (f *follower) acceptCopy() {
 	if k := f.copier(); k != nil {
 		k.s.c.copyAccepted.Store(true)
-		notify(k.wake)
+		notify(k.s.c.requests.wake)
 	}
 }
 

@@ -149,8 +149,8 @@ func (c *Consumer) Peek(action source.PeekAction) error {
 	if taken, err := c.follower.request(action); taken {
 		return err
 	}
-	if c.initial.Mode == source.Copy && (action == source.AcceptCopy || action == source.WidenCopy) {
-		return c.consentToCopy(action)
+	if c.initial.Mode == source.Copy && action == source.AcceptCopy {
+		return c.consentToCopy()
 	}
 	offer, sc := c.Status().Scan, c.scan
 	sc.mu.Lock()

@@ -43,12 +43,12 @@ func (s *session) askQueueByDeclare(q *preflight.Queue) error {
 
 // askExchangeByDeclare learns the type of the exchange, its auto-delete flag, and whether an argument gives it an
 // alternate exchange. The broker compares the type, three flags, and then that argument.
-func (s *session) askExchangeByDeclare(x *preflight.Exchange) error {
+func (s *session) askExchangeByDeclare(name string, x *preflight.Exchange) error {
 	kind := amqp.ExchangeTopic
 	flags := map[string]bool{"durable": true, "auto_delete": false, "internal": false}
 	for range len(flags) + 2 {
 		d, err := declare.ToFail(s.conn, func(ch *amqp.Channel) error {
-			return ch.ExchangeDeclare(s.c.cfg.Exchange, kind, flags["durable"], flags["auto_delete"], flags["internal"],
+			return ch.ExchangeDeclare(name, kind, flags["durable"], flags["auto_delete"], flags["internal"],
 				false, amqp.Table{"alternate-exchange": int32(-1)})
 		})
 		if err != nil || d.Name == "" {

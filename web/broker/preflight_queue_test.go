@@ -51,7 +51,7 @@ func TestNodeCompatFailingDeclaresCreateNothing(t *testing.T) {
 	var q preflight.Queue
 	var x preflight.Exchange
 	must(t, s.askQueueByDeclare(&q))
-	must(t, s.askExchangeByDeclare(&x))
+	must(t, s.askExchangeByDeclare("missing", &x))
 	if q.AutoDelete != unknown || x.Type != "" {
 		t.Errorf("%+v, %+v", q, x)
 	}

@@ -75,13 +75,13 @@ func (l *followSession) asksAfterRefusal() bool {
 }
 
 // outlastRefusal waits while a source is stopped. It returns true when the source was refused for a message near its
-// delivery limit, and the queue may be read again. Otherwise it returns false when ctx is done.
+// delivery limit, and the queue may be read again, or when a page asks for another copy. Otherwise it returns false when
+// ctx is done.
 func (c *Consumer) outlastRefusal(ctx context.Context, a attempt) bool {
 	const firstPause, longestPause = 2 * time.Second, 15 * time.Second
 
 	if !a.refusalStands {
-		<-ctx.Done()
-		return false
+		return c.requests.sleep(ctx, nil)
 	}
 
 	// Each check takes a connection, and must not wait for one that other sources read on.

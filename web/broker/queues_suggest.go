@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/nearest"
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
@@ -81,14 +83,17 @@ func similarName(typed string, names []string) (best string) {
 }
 
 // suggestion returns a clause about what was probably meant, if cfg.Queue is missing or its virtual host is closed.
-func suggestion(ctx context.Context, cfg Config, kind source.ErrorKind) string {
-	closed := kind == KindVHost && cfg.defaultsVHost()
-	if cfg.Queue == "" || (kind != KindNotFound && !closed) {
+func suggestion(ctx context.Context, cfg Config, e *Error) string {
+	closed := e.Kind == KindVHost && cfg.defaultsVHost()
+	if cfg.Queue == "" || (e.Kind != KindNotFound && !closed) {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, suggestionTimeout)
 	defer cancel()
 
+	if e.saysMissing() && cfg.Remedies.Exchange != "" && isExchange(ctx, cfg, cfg.Queue) {
+		return "an exchange has that name: " + strings.ReplaceAll(cfg.Remedies.Exchange, "NAME", shellword.Literal(cfg.Queue))
+	}
 	l := suggestingLister(ctx, cfg)
 	if l == nil {
 		return ""
@@ -111,15 +116,31 @@ func suggestion(ctx context.Context, cfg Config, kind source.ErrorKind) string {
 	return ""
 }
 
+// isExchange asks over AMQP, and so needs no management API.
+func isExchange(ctx context.Context, cfg Config, name string) bool {
+	conn, _, end, err := dialBriefly(ctx, cfg)
+	if err != nil {
+		return false
+	}
+	defer end()
+
+	ch, err := channels.Open(conn)
+	return err == nil && declareExchangePassive(ch, name) == nil
+}
+
 // WithSuggestion adds what was probably meant to an error that says that cfg.Queue is missing, or that its virtual
 // host is closed: the virtual host that has the queue if the URL names none, or else the nearest name. It needs the
-// management API, as NearestQueue does. It returns any other error as it is.
+// management API, as NearestQueue does. For a page's source, an exchange of that name comes first. It returns
+// any other error as it is.
 func WithSuggestion(ctx context.Context, cfg Config, err error) error {
 	e, ok := errors.AsType[*Error](err)
 	if !ok || e.suggested {
 		return err
 	}
-	if clause := suggestion(ctx, cfg, e.Kind); clause != "" {
+	if !cfg.Asks { // an action has no use for an exchange
+		cfg.Remedies.Exchange = ""
+	}
+	if clause := suggestion(ctx, cfg, e); clause != "" {
 		return fmt.Errorf("%w; %s", err, clause)
 	}
 	return err
@@ -142,7 +163,7 @@ func (s *queueSuggester) explain(ctx context.Context, cfg *Config, e *Error) *Er
 	}
 	if first {
 		s.kind = e.Kind
-		s.clause = suggestion(ctx, *cfg, e.Kind)
+		s.clause = suggestion(ctx, *cfg, e)
 	}
 
 	explained := *e

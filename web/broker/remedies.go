@@ -19,6 +19,7 @@ type Remedies struct {
 	NoStream string // a stream is asked for, and the queue is none
 	Offset   string // the broker cannot deliver a message of a stream
 	Binding  string // nor one that was copied
+	Exchange string // an exchange has the name of a missing queue; NAME stands for a shell word
 	Key      string // the copy of an exchange waits for consent that its own key would not need
 
 	ScanMemory  string // a scan would evict its own messages

@@ -35,6 +35,9 @@ type tracker struct {
 	copy       *copyReport // nil until a copy is bound
 	copyLostAt time.Time   // when its queue was last seen at its length limit, or to have dropped messages
 
+	offer     *source.CopyOffer // see describeOffer
+	missingAt time.Time         // since when every attempt has found no queue or exchange; zero after another failure
+
 	releaseNote   release
 	elsewhereNote string
 	reached       uint64 // how many messages peek held when it last requeued
@@ -164,12 +167,13 @@ func (t *tracker) copying(r *copyReport) {
 	defer t.mu.Unlock()
 	before := cmp.Or(t.copy, &copyReport{})
 	t.copy = r
+	t.offer = r.offer
 	if r.dropped > before.dropped {
 		t.copyLostAt = t.c.now()
 	}
 
 	// Counts keep rising, so each is logged only when it first appears.
-	news := copyReport{Copying: r.Copying, notes: r.notes}
+	news := copyReport{Copying: r.Copying, remedy: r.remedy, notes: r.notes}
 	if before.dropped == 0 {
 		news.dropped = r.dropped
 	}
@@ -177,7 +181,7 @@ func (t *tracker) copying(r *copyReport) {
 	var s source.Status
 	news.describe(&s, t.c, time.Time{})
 	for _, note := range s.Notes {
-		if !slices.Contains(before.notes, note) && (before.LeftOut == nil || note != leftOutNote(before.LeftOut)) {
+		if !slices.Contains(before.notes, note) && (before.LeftOut == nil || note != leftOutNote(before.LeftOut, before.remedy)) {
 			t.log.Warn(note)
 		}
 	}
@@ -377,6 +381,7 @@ func (t *tracker) failed(e *Error, next time.Time) {
 	case t.s.State != source.Connecting:
 		t.enter(source.Reconnecting)
 	}
+	t.noteMissing(e)
 	t.s.Error, t.s.Kind, t.s.NextAttempt = e.Msg, e.Kind, next
 	t.s.Attempts++
 	t.log.Log(
@@ -480,6 +485,7 @@ func (t *tracker) snapshot() source.Status {
 	if t.copy != nil {
 		t.copy.describe(&s, t.c, t.copyLostAt)
 	}
+	t.describeOffer(&s)
 	t.describeRead(&s)
 	if s.Released && t.releaseNote != releasedAsAsked { // which ReadAt says
 		s.Notes = append(s.Notes, t.releaseNote.note())

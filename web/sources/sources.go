@@ -40,6 +40,8 @@ type Source struct {
 	LookOn func() error
 	// Peek carries out what source.Status.Scan offers. Nil: nothing is offered.
 	Peek func(source.PeekAction) error
+	// Widen takes the step of source.Status.CopyOffer. It is nil if the source is not a broker.
+	Widen func(source.CopyRequest) error
 	// Routing is broker.Consumer.Routing. It is nil if the source is not a broker.
 	Routing func() routing.Loader
 	// Timeline is broker.Consumer.Timeline. It is nil unless the source copies messages as they are published.
@@ -245,7 +247,7 @@ func (s *Set) Peek(name string, action source.PeekAction) error {
 		return s.refresh(name)
 	}
 	// These can mark a worker's messages or change routing, and the page names that cost for one source at a time.
-	costs := slices.Contains([]source.PeekAction{source.ReadBacklog, source.MarkUnused, source.AcceptCopy, source.WidenCopy}, action)
+	costs := slices.Contains([]source.PeekAction{source.ReadBacklog, source.MarkUnused, source.AcceptCopy}, action)
 	if costs && name == "" && len(s.Names()) > 1 {
 		return errors.New("choose one source")
 	}
@@ -258,6 +260,18 @@ func (s *Set) Peek(name string, action source.PeekAction) error {
 		}
 	}
 	return err
+}
+
+// Widen has the copy of an exchange bind what a page asks for; the only source needs no name. Its errors are plain
+// sentences.
+func (s *Set) Widen(name string, request source.CopyRequest) error {
+	all := *s.members.Load()
+	for _, m := range all {
+		if m.Widen != nil && (m.Name == name || (name == "" && len(all) == 1)) {
+			return m.Widen(request)
+		}
+	}
+	return errors.New("choose one source that copies an exchange")
 }
 
 // Queues are the listed queues that are read, with the name of the source that reads each.

@@ -120,3 +120,11 @@ func (m *member) lookOn() error {
 		return errors.New("the queue is busy; try again")
 	}
 }
+
+// widen is the consumer's Widen, and first resumes a copy whose time has run out.
+func (m *member) widen(request source.CopyRequest) error {
+	if m.expired.Load() && copiesExchange(m.spec.Broker) {
+		_ = m.lookOn() // it fails if a double click has resumed the copy already
+	}
+	return m.consumer.Widen(request)
+}

@@ -138,6 +138,7 @@ func (s *Supervisor) openBroker(m *member) error {
 		return m.lookOn()
 	}
 	m.Peek = consumer.Peek
+	m.Widen = m.widen
 	m.Routing = consumer.Routing
 	m.Timeline = consumer.Timeline()
 	if !m.Unlisted || cfg.VHost != "" { // a message names the queue to copy, so the page must be free to open any there

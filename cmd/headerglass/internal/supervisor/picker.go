@@ -122,21 +122,12 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 		cfg.AllTraffic = true
 	case l.Queue == "" && l.Exchange == "":
 		return cfg, errors.New("enter the name of an exchange")
-	case l.AsRouted:
+	case l.Queue == "":
 		cfg.Mode = source.Copy
 		cfg.Exchange = l.Exchange
 		cfg.Bindings = nil
 		cfg.KeepsRouting = true
-	case l.Queue == "":
-		cfg.Mode = source.Copy
-		cfg.Exchange = l.Exchange
-		cfg.Bindings = []string{l.Key}
-		if l.AcceptMandatory {
-			cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskMandatory)
-		}
-		if l.AcceptAlternate {
-			cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskAlternate)
-		}
+		cfg.Requested = l.Copy
 	case l.Stream:
 		cfg.Mode, cfg.Offset = source.Stream, l.From
 	default:
@@ -159,15 +150,26 @@ func (p *picker) Open(l web.Look) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	name, isNew, err := p.open(l, cfg)
+	m := p.supervisor.member(name)
+	if err != nil || l.Copy == nil || m == nil {
+		return name, err
+	}
+
+	if err = m.Widen(*l.Copy); err != nil && isNew {
+		_ = p.End(name) // or somebody has closed it meanwhile
+	}
+	return name, err
+}
+
+// open starts a source, unless it is a copy that runs already: an exchange can have only one.
+func (p *picker) open(l web.Look, cfg broker.Config) (name string, isNew bool, err error) {
 	rule := copyRule(cfg)
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if name := p.readerOf(&cfg); name != "" && (l.AsRouted || l.AllTraffic) {
-		return name, nil // whatever its key, and whoever has opened it
-	}
-	if name, err := p.sameCopy(&cfg); name != "" || err != nil {
-		return name, err
+	if name = p.readerOf(&cfg); name != "" && cfg.Mode == source.Copy {
+		return name, false, nil
 	}
 
 	var unused []string
@@ -175,11 +177,11 @@ func (p *picker) Open(l web.Look) (string, error) {
 		unused = p.toReplace()
 	}
 	if len(p.opened) >= mostPicked && len(unused) == 0 {
-		return "", fmt.Errorf("%d queues are open from this page, which is the limit; close one first", mostPicked)
+		return "", false, fmt.Errorf("%d queues are open from this page, which is the limit; close one first", mostPicked)
 	}
-	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, whileShown: p.whileShown, rule: rule})
+	name, err = p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, whileShown: p.whileShown, rule: rule})
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
 	if view, ok := p.supervisor.viewOf(name); ok {
 		view.MarkWatched() // its page is about to load
@@ -191,35 +193,12 @@ func (p *picker) Open(l web.Look) (string, error) {
 	}
 	p.opened = append(p.opened, name)
 	p.supervisor.cfg.Logger.Info("a source was opened from the page", "source", name, "mode", cfg.Mode)
-	return name, nil
+	return name, true, nil
 }
 
 // readerOf returns the source that reads the queue or the exchange of cfg already, or "".
 func (p *picker) readerOf(cfg *broker.Config) string {
 	return p.supervisor.registry.reader(Spec{Broker: cfg, Demo: p.supervisor.listsDemo()})
-}
-
-// sameCopy returns the open source that copies what cfg would, as after a double click or the browser's Back.
-// An exchange can have only one copy. The caller holds p.mu.
-func (p *picker) sameCopy(cfg *broker.Config) (string, error) {
-	name := p.readerOf(cfg)
-	m := p.supervisor.member(name)
-	if m == nil || !copiesExchange(cfg) {
-		return "", nil
-	}
-
-	open, isPicked := m.spec.Broker, slices.Contains(p.opened, name)
-	switch {
-	case isPicked && open.KeepsRouting && m.Status().Stored == 0: // a click has shown nothing, so the user's key takes its place
-		p.opened = slices.DeleteFunc(p.opened, func(other string) bool { return other == name })
-		p.supervisor.Stop(name)
-		return "", nil
-	case !open.KeepsRouting && slices.Equal(open.Keys(), cfg.Keys()):
-		return name, nil
-	case isPicked:
-		return "", fmt.Errorf("the exchange %q is being copied with another binding key; close %s first", cfg.Exchange, p.labels([]string{name})[0])
-	}
-	return "", fmt.Errorf("the exchange %q has been copied with another binding key since the start; restart headerglass with your key", cfg.Exchange)
 }
 
 // copyRule keeps dead-letter queues that are opened one by one from counting a failure twice.

@@ -2,11 +2,13 @@ package management
 
 import (
 	"context"
+	"errors"
 	"net/url"
 	"slices"
 	"sync"
 
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // QueueWithPolicies reads a queue's entry and lists the policies, side by side.
@@ -31,4 +33,17 @@ func (m *Client) NodeMemory(ctx context.Context) (nodes []NodeMemory) {
 		return nil
 	}
 	return slices.DeleteFunc(nodes, func(n NodeMemory) bool { return n.Used <= 0 || n.Limit <= 0 })
+}
+
+// Exists asks for one name of a list of the virtual host, such as "queues".
+func (m *Client) Exists(ctx context.Context, list, name string) routing.Answer {
+	ctx, cancel := context.WithTimeout(ctx, PollTimeout)
+	defer cancel()
+
+	var entry struct{}
+	err := m.Get(ctx, url.Values{"columns": {"name"}, "disable_stats": {"true"}}, &entry, name, list, m.Dialer.VHost(), name)
+	if _, missing := errors.AsType[NotListedError](err); err != nil && !missing {
+		return routing.Unknown
+	}
+	return routing.AnswerOf(err == nil)
 }

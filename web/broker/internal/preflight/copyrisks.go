@@ -131,6 +131,9 @@ func autoDeleteExchangeRisk(f *Facts) source.Finding {
 	case x.Bound == routing.No:
 		return known(source.Refuse, "Exchange %q is auto-delete and has no other binding: "+
 			"the broker deletes it when the copy ends.", f.Name)
+	case x.Bound == routing.Unknown && f.Requested:
+		return known(source.Refuse, "Exchange %q is auto-delete. Unless it has another binding, which only the management API "+
+			"can tell, the broker deletes it when the copy ends.", f.Name)
 	}
 	return known(source.Warn, "Exchange %q is auto-delete. If it has no other binding when the copy ends, "+
 		"the broker deletes it.", f.Name)

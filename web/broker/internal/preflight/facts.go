@@ -45,6 +45,8 @@ type Facts struct {
 	// Routed is set if the copy of an exchange has only bindings that lead to lasting queues. AllTraffic has those of
 	// every exchange that is without risk.
 	Routed, AllTraffic bool
+	// Requested is set if Bindings come from a click on a page, and not from the command line.
+	Requested bool
 	// Consumers is the number of other consumers, or -1 if the broker would not tell.
 	Consumers int
 	// DeliveryCount is how often the message that has just arrived was requeued before.
