@@ -32,6 +32,7 @@ var outliveTheirList = []struct{ file, names, because string }{
 	{"steady.js", "mouse pressed", "they are of the user's hand"},
 	{"summary.js", "brushing", "it is of the user's hand"},
 	{"ticks.js", "undo", "it is for the next list"},
+	{"tracing.js", "dueAt refused", "they are of the connection"},
 	{"update.js", "wanted clicks request isLoading listName shownURL released", "they lead from one list to the next"},
 	{"valuesearch.js", "timer request", "the next search must abort them"},
 }

@@ -154,6 +154,7 @@ func (s *Server) statusTable() []struct {
 		{gate.ErrRole, http.StatusForbidden, "This login may not take actions."},
 		{access.ErrAudit, http.StatusServiceUnavailable, "The audit log cannot be written, so this action was not run."},
 		{errToken, http.StatusForbidden, "This form is from an earlier run of the explorer: load the page again."},
+		{errTracing, http.StatusConflict, "Tracing was not switched."},
 		{errPick, http.StatusConflict, "This cannot be opened."},
 		{pasted.ErrTooBig, http.StatusRequestEntityTooLarge,
 			remedied("This input is too large for the page, which takes 1 MiB", s.cfg.Remedies.Paste)},

@@ -33,6 +33,7 @@ func wordingOf(err error) errorWording {
 		{sources.ErrUnread, "Not among the messages that were read", ""},
 		{sources.ErrAmbiguous, "Which message?", ""},
 		{errToken, "This page is out of date", ""},
+		{errTracing, "Tracing", "reading-queues#tracing"},
 		{errPick, "This queue cannot be read", "sources"},
 		{errNoPick, "Opening queues is disabled", "sources"},
 		{errNoQueues, "No management API", "sources"},

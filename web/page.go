@@ -37,6 +37,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 		NoFailures:         s.failed.None(req.View),
 		Holds:              acting.Holds(s.cfg.Actions, req.View, s.base),
 
+		Tracing:   s.tracingNotice(),
 		Links:     s.links(req),
 		Assets:    s.assets,
 		Broker:    req.View.Status(),
@@ -183,9 +184,12 @@ func (s *Server) ownURL(r *http.Request) string {
 	return s.base + s.relative(r.URL.EscapedPath()) + "?" + r.URL.RawQuery
 }
 
-// thenURL returns the field "then" of a form. That may hold any text, so it is "" unless it is a path of this site.
-func (s *Server) thenURL(r *http.Request) string {
-	then, err := url.Parse(r.PostForm.Get("then"))
+// thenURL returns the field "then" of a form, or "".
+func (s *Server) thenURL(r *http.Request) string { return s.pathOfSite(r.PostForm.Get("then")) }
+
+// pathOfSite returns the path and query of a URL. That may be any text, so they are "" unless they can be of this site.
+func (s *Server) pathOfSite(text string) string {
+	then, err := url.Parse(text)
 	if err != nil || !strings.HasPrefix(then.EscapedPath(), s.base+"/") || strings.HasPrefix(then.EscapedPath(), "//") {
 		return ""
 	}

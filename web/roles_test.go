@@ -35,7 +35,10 @@ func TestEveryRouteHasItsRole(t *testing.T) {
 		"GET /healthz", "GET /readyz", "GET /logout", "POST /logout",
 		"GET /oidc/callback", "GET /oidc/session", "GET /oidc/change-account",
 	}
-	forOperators := []string{"POST /actions", "GET /activity", "GET /api/actions", "POST /api/actions", "GET /m/{seq}/send", "POST /m/{seq}/send"}
+	forOperators := []string{
+		"POST /actions", "GET /activity", "GET /api/actions", "POST /api/actions", "GET /m/{seq}/send", "POST /m/{seq}/send",
+		"POST /tracing",
+	}
 	for _, r := range withSources(f.routes()) {
 		for _, method := range []string{http.MethodGet, http.MethodHead, http.MethodPost} {
 			if !r.takes(method) {

@@ -158,6 +158,8 @@ func (s *Server) routes() []route {
 		{path: address.PathFollow, role: viewer, scoped: true, get: s.serveFollow, work: 8 << 20, long: true},
 		{path: address.PathSummary, role: viewer, scoped: true, get: s.serveSummary, work: 1 << 20, long: true},
 		{path: address.PathHeartbeat, role: viewer, scoped: true, get: s.serveHeartbeat},
+		{path: address.PathTracing, role: viewer, postRole: operator, scoped: true,
+			get: s.serveTracingNotice, post: s.serveTracingSwitch, work: 64 << 10},
 		{path: address.PathExportBodies, role: viewer, scoped: true, get: s.exporting(s.serveExportBodies), on: address.OnExport, work: 1 << 20, long: true},
 		{path: address.PathOnward, role: viewer, scoped: true, get: s.serveOnward, on: address.OnList, work: 1 << 20, long: true},
 		{path: address.PathFeed, role: viewer, scoped: true,

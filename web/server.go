@@ -34,6 +34,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/pasted"
 	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/internal/sending"
+	"github.com/headerglass/headerglass/web/internal/tracing"
 	"github.com/headerglass/headerglass/web/live"
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/watch"
@@ -120,6 +121,8 @@ type Config struct {
 	// Send returns the virtual host that a source reads, for sending a copy there. Its error is a plain sentence. Nil: the
 	// page only shows the command for that. With a Guard, only its operators may send.
 	Send func(source string) (action.Sender, error)
+	// Tracing switches the tracing of the sources' virtual hosts; see [Server.KeepTracing]. Nil: they have none.
+	Tracing tracing.Switch
 	// Audit is told of logins, refusals, opened sources, downloads, exports and actions. Nil: nobody is.
 	Audit *access.Audit
 	// TraceURL is where recognised traces are shown: an http or https address
@@ -175,6 +178,7 @@ type Server struct {
 	parts   liveParts
 	failed  sources.FailureCheck
 	sent    *sending.Ledger
+	tracing *tracing.Keeper
 	assets  *static.Assets
 	budget  *budget.Budget
 	params  *params.Parser
@@ -248,6 +252,7 @@ func New(cfg Config) (*Server, error) {
 		gate:      gate.Gate{Guard: cfg.Guard, Audit: cfg.Audit, Base: base},
 		assets:    assets,
 		sent:      sending.NewLedger(),
+		tracing:   &tracing.Keeper{Switch: cfg.Tracing, Audit: cfg.Audit, Logger: cfg.Logger},
 		listing:   sharedListing[source.DeadLetters]{refreshing: make(chan struct{}, 1)},
 		exchanges: sharedListing[source.Exchanges]{refreshing: make(chan struct{}, 1)},
 		budget:    budget.New(cfg.Budget),

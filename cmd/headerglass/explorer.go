@@ -163,6 +163,9 @@ func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
 	page.Sources, page.Notes = sup.Sources(), sup.Notes
 	page.Incomplete = sup.Incomplete
 	page.Searching = sup.Searching
+	if sup.MayTrace() {
+		page.Tracing = sup
+	}
 	if x.opened != nil {
 		x.opened(page.Sources)
 	}
@@ -216,6 +219,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	return f.serve(ctx, std, log, site, tlsConfig, x.typo, func(ctx context.Context, page string) error {
 		cfg.Watches.SetPage(page)
 		defer count(ctx, cfg.Watches, site.RootSources())()
+		defer site.KeepTracing(ctx)()
 		return sup.Run(ctx, site.Sources())
 	})
 }

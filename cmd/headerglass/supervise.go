@@ -31,6 +31,7 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger, journal string) 
 	cfg.BodyLimit = int(f.BodyLimit)
 	cfg.Redact = f.Redact.value
 	cfg.Journal = journal
+	cfg.OfferRelay = new(relayOffers).of
 	cfg.Lake = f.Lake
 	cfg.LakeMode = fs.FileMode(f.LakeMode)
 	if cfg.BodyLimit == 0 {

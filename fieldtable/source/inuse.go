@@ -19,6 +19,8 @@ type Copying struct {
 	Missed uint64
 	// Tracing is set if RabbitMQ's firehose is known to be on in the virtual host.
 	Tracing bool
+	// OwnTracing is set while that is because of TraceOn, and so ends with the program.
+	OwnTracing bool
 	// TraceOffRequest is TraceOffer.OffRequest, while Tracing is set.
 	TraceOffRequest string
 	// LeftOut is set while the copy has only the bindings that lead to lasting queues. EverLeftOut stays set.

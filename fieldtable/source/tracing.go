@@ -15,6 +15,17 @@ type TraceOffer struct {
 	Switchable bool
 }
 
+// TraceOffer returns that of a followed queue or of all traffic, or nil.
+func (s Status) TraceOffer() *TraceOffer {
+	if s.Following != nil {
+		return s.Following.Tracing
+	}
+	if left := s.NotCopied(); left != nil {
+		return left.Tracing
+	}
+	return nil
+}
+
 // RelayOffer says how a relay would show an application's messages.
 type RelayOffer struct {
 	// Command starts a relay to the source's broker. It has no user and no password.
@@ -26,5 +37,5 @@ type RelayOffer struct {
 // The requests that switch the tracing of a source's virtual host.
 const (
 	TraceOn  PeekAction = "trace-on"
-	TraceOff PeekAction = "trace-off" // only if TraceOn has switched it on
+	TraceOff PeekAction = "trace-off" // wherever TraceOn has switched it on
 )

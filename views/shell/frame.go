@@ -46,6 +46,8 @@ type Frame struct {
 	// Reminders lead back to an action that its trial has stopped.
 	Reminders []WayBack
 	Holds     []Hold
+	// Tracing is nil if nobody can switch tracing on these pages.
+	Tracing *Tracing
 	// AfterReading is where the buttons that read more of the queue lead, if not to the list.
 	AfterReading string
 }

@@ -38,7 +38,8 @@ func (c conduct) withoutHolding(s source.Status) conduct {
 
 	if (s.Following != nil || s.AllTraffic != nil) && s.Copying != nil {
 		c.exit = "On exit, the temporary queue is unbound and deleted." +
-			onlyIf(s.Copying.Tracing, " Tracing stays on until rabbitmqctl trace_off is run for this virtual host.")
+			onlyIf(s.Copying.OwnTracing, " Tracing is switched off.") +
+			onlyIf(s.Copying.Tracing && !s.Copying.OwnTracing, " headerglass has not switched tracing on, and leaves it on; rabbitmqctl trace_off ends it.")
 	}
 	if s.Sampling != nil || (s.Unseen().Shared && !s.Released) {
 		c.class = "caution"

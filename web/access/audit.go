@@ -60,6 +60,7 @@ const (
 	EventDownload = "download"
 	EventExport   = "export"
 	EventAction   = "action"
+	EventTracing  = "tracing"
 	EventRead     = "read" // a page of messages through the API
 )
 
@@ -107,7 +108,7 @@ func (a *Audit) append(line []byte, durable bool) error {
 	return errors.Join(err, f.Close())
 }
 
-// Write adds an entry; that of an action is synced. A failure is logged, and returned as an ErrAudit.
+// Write adds an entry; that of an action or of tracing is synced. A failure is logged, and returned as an ErrAudit.
 func (a *Audit) Write(e Entry) error {
 	if a == nil {
 		return nil
@@ -125,7 +126,7 @@ func (a *Audit) Write(e Entry) error {
 	}
 	line, err := json.Marshal(stamped)
 	if err == nil {
-		err = a.append(append(line, '\n'), e.Event == EventAction)
+		err = a.append(append(line, '\n'), e.Event == EventAction || e.Event == EventTracing)
 	}
 	if err != nil && !a.failing {
 		a.logger.Error("the audit log cannot be written; no action runs until it can", "error", err)

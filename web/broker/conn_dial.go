@@ -88,3 +88,9 @@ func dialFor(ctx context.Context, cfg Config, wait time.Duration) (conn *amqp.Co
 		cancel()
 	}, nil
 }
+
+// Endpoint is how another program reaches a broker.
+type Endpoint = dial.Endpoint
+
+// Endpoint returns that of the source's broker.
+func (c *Consumer) Endpoint() Endpoint { return c.dialer.Endpoint() }

@@ -20,6 +20,8 @@ type Hosts struct {
 	// The keys have no virtual host: the management API refuses a login in all of them.
 	backoffs map[hostKey]*management.Backoff
 	refusals refusals.Store
+	// traced has each host in which StartTracing was tried. It outlasts a reset of hosts.
+	traced []*host
 }
 
 type hostKey struct {

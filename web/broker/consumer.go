@@ -385,7 +385,7 @@ func (c *Consumer) NoteDeliveryCount(count int64) { c.status.counted(count) }
 // Status is cheap and safe for concurrent use.
 func (c *Consumer) Status() source.Status {
 	if c.follower != nil {
-		return c.withWiring(c.withLeftovers(c.follower.status()))
+		return c.withOwnTracing(c.withWiring(c.withLeftovers(c.follower.status())))
 	}
-	return c.withLeftovers(c.status.snapshot())
+	return c.withOwnTracing(c.withLeftovers(c.status.snapshot()))
 }

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -186,30 +185,13 @@ func (f *follower) describeTraceOff(s *source.Status) {
 
 // traceRequest returns a curl line that switches tracing on or off, for users who have no rabbitmqctl. ADMIN stands
 // for an administrator's name, and curl asks for the password. The line is empty if no safe request is known.
-//
-// The management API has no request for tracing alone. Its PUT rewrites the virtual host: without a description and
-// tags it clears them, and without a default queue type RabbitMQ 4 resets that. So the request repeats all three.
 func traceRequest(b source.Broker, vhost *management.VHost, tracing bool) string {
-	if vhost == nil || !b.AtLeast(3, 10) { // what an older release does with a list of tags is unknown
+	body := vhost.TracingBody(b, tracing)
+	if body == "" {
 		return ""
 	}
-
-	fields := map[string]any{
-		"tracing":     tracing,
-		"description": vhost.Description,
-		"tags":        append([]string{}, vhost.Tags...),
-	}
-	switch {
-	case vhost.DefaultQueueType == "":
-	case b.AtLeast(4, 0):
-		fields["default_queue_type"] = vhost.DefaultQueueType
-	default:
-		fields["defaultqueuetype"] = vhost.DefaultQueueType
-	}
-
-	body, _ := json.Marshal(fields) // strings and a boolean cannot fail
 	return "curl -u ADMIN -X PUT " + shellword.Literal(vhost.URL) +
-		" -H content-type:application/json -d " + shellword.Literal(asciiJSON(string(body)))
+		" -H content-type:application/json -d " + shellword.Literal(asciiJSON(body))
 }
 
 // asciiJSON escapes apostrophes and all but printable ASCII, so that the JSON fits into one pair of single quotes.

@@ -93,6 +93,7 @@ func (k *copier) tracingOffer(firehose *copyplan.Binding, vhost *management.VHos
 	}
 
 	offer := offerTracing(&status, reading.Statistics{}, vhost)
+	offer.Switchable = k.s.c.host.api.MayTrace(status.Broker())
 	if offer.Where != "" {
 		offer.Where = "In a cluster, tracing is needed on every node."
 	}

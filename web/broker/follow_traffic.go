@@ -60,7 +60,10 @@ func (f *follower) tracingOffer(s *source.Status, bound copyReport, v reading.Vi
 	case tracingCrashes(s.Version):
 		return &source.TraceOffer{Obstacle: "Tracing would show them, but in this release of RabbitMQ it breaks direct replies."}
 	}
-	return offerTracing(s, v.Statistics, f.c.host.api.VHost())
+
+	offer := offerTracing(s, v.Statistics, f.c.host.api.VHost())
+	offer.Switchable = f.c.host.api.MayTrace(s.Broker())
+	return offer
 }
 
 // bypassNote is for the log and the API. f must have a Bypass.

@@ -122,9 +122,9 @@ func (c *Consumer) Timeline() *routing.Timeline {
 // subject is what a copy watches.
 func (c *Consumer) subject(private string) management.Subject {
 	if c.initial.copiesQueue() {
-		return management.Subject{Queue: c.cfg.Queue, Private: private}
+		return management.Subject{Queue: c.cfg.Queue, Private: private, Login: c.cfg.Asks}
 	}
-	return management.Subject{Exchange: c.cfg.Exchange, Private: private, AllBindings: c.cfg.AllTraffic}
+	return management.Subject{Exchange: c.cfg.Exchange, Private: private, AllBindings: c.cfg.AllTraffic, Login: c.cfg.Asks && c.cfg.AllTraffic}
 }
 
 // ask queries the management API, if there is one, about the queue or exchange.

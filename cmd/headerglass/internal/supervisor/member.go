@@ -130,7 +130,7 @@ func (s *Supervisor) openBroker(m *member) error {
 		return err
 	}
 	m.read = consumer.Run
-	m.Status = consumer.Status
+	m.Status = s.withRelayOffer(consumer)
 	m.LookOn = func() error {
 		if m.spec.rereads {
 			s.finder.searchNow()
@@ -148,6 +148,17 @@ func (s *Supervisor) openBroker(m *member) error {
 	m.consumer = consumer
 	m.resume = make(chan chan struct{})
 	return nil
+}
+
+// withRelayOffer returns the consumer's status, in which a relay stands beside each offer of tracing for a worker.
+func (s *Supervisor) withRelayOffer(consumer *broker.Consumer) func() source.Status {
+	return func() source.Status {
+		status := consumer.Status()
+		if f := status.Following; f != nil && f.Tracing != nil && s.cfg.OfferRelay != nil {
+			f.Relay = s.cfg.OfferRelay(consumer.Endpoint())
+		}
+		return status
+	}
 }
 
 func (m *member) openRelay() error {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/history"
@@ -51,6 +52,8 @@ type Config struct {
 	// Progress, if set, is called before a file is read, and its result afterwards.
 	Progress func(*capture.File) (done func())
 	Hints    Hints
+	// OfferRelay, if set, returns the command that starts a relay to a broker, or nil.
+	OfferRelay func(broker.Endpoint) *source.RelayOffer
 }
 
 // Hints name the program's flags in errors and notes.

@@ -138,12 +138,21 @@ func (m *Client) url(parts ...string) *url.URL {
 }
 
 func (m *Client) request(ctx context.Context, query url.Values, parts ...string) (response, error) {
+	return m.exchange(ctx, http.MethodGet, query, "", parts...)
+}
+
+// exchange sends one request. body is JSON, or empty.
+func (m *Client) exchange(ctx context.Context, method string, query url.Values, body string, parts ...string) (response, error) {
 	u := m.url(parts...)
 	u.RawQuery = query.Encode()
 
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	req, err := http.NewRequestWithContext(ctx, method, u.String(), strings.NewReader(body))
 	if err != nil {
 		return response{}, errors.New("the management URL cannot be used")
+	}
+	if method == http.MethodPut {
+		req.Header.Set("Content-Type", "application/json")
+		req.Header.Set("If-Match", "*") // or the PUT would create what has just been deleted
 	}
 	who, err := m.Dialer.Authorize(req, m.Own)
 	if err != nil {

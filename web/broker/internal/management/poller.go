@@ -29,6 +29,7 @@ type Poller struct {
 
 	client  atomic.Pointer[Client]
 	polling chan struct{} // has a token while a Snapshot is taken
+	claim   tracingClaim
 
 	mu      sync.Mutex
 	watches map[*Watch]Subject
@@ -39,12 +40,16 @@ type Poller struct {
 type Subject struct {
 	Queue, Exchange, Private string
 	AllBindings              bool
+	// Login asks whether the user may switch tracing.
+	Login bool
 }
 
 // Watch keeps a Subject in the snapshots until Close. It belongs to one goroutine.
 type Watch struct {
 	poller *Poller
 	seen   time.Time // it wants only snapshots that are later
+	// outdated has a token once we have changed the virtual host ourselves.
+	outdated chan struct{}
 }
 
 // Client returns nil if the management API has not been found.
@@ -54,7 +59,7 @@ func (p *Poller) Client() *Client { return p.client.Load() }
 func (p *Poller) Watch(s Subject) *Watch {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	w := &Watch{poller: p, seen: time.Now()}
+	w := &Watch{poller: p, seen: time.Now(), outdated: make(chan struct{}, 1)}
 	p.watches[w] = s
 	if s.Private != "" {
 		p.Timeline.RecordCopy(s.Private)
@@ -69,6 +74,18 @@ func (w *Watch) Close() {
 	delete(w.poller.watches, w)
 	if client := w.poller.Client(); client != nil && len(w.poller.watches) == 0 {
 		client.HTTP.CloseIdleConnections()
+	}
+}
+
+// hurry makes every Watch take its next Snapshot at once.
+func (p *Poller) hurry() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for w := range p.watches {
+		select {
+		case w.outdated <- struct{}{}:
+		default:
+		}
 	}
 }
 
@@ -101,6 +118,8 @@ func (w *Watch) Next(ctx context.Context, hurry <-chan struct{}) *Snapshot {
 		case <-ctx.Done():
 			return nil
 		case <-hurry:
+			due = time.Now()
+		case <-w.outdated:
 			due = time.Now()
 		case <-time.After(wait):
 		}
@@ -178,6 +197,9 @@ func (p *Poller) poll(ctx context.Context, relist bool, suffices func(*Snapshot)
 		p.mu.Lock()
 		p.latest = next
 		p.mu.Unlock()
+	}
+	if next.vhost != nil && !next.vhost.Tracing {
+		p.claim.sawOff(next.At)
 	}
 	if t := next.topology; t.err == nil && t.listedAt.After(previous.topology.listedAt) {
 		p.Timeline.Record(t.Routes(), next.At)

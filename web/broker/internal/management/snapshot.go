@@ -30,6 +30,7 @@ type Snapshot struct {
 	vhost     *VHost // nil if unknown
 	tracing   routing.Answer
 	nodes     int   // 0 if unknown
+	login     login // zero unless a Subject has asked for it
 	err       error // why nothing is known
 	policies  *policy.Set
 	topology  Topology
@@ -111,6 +112,10 @@ func (s *Snapshot) take(ctx context.Context, api *Client, subjects []Subject, pr
 		s.vhost, s.tracing, s.nodes = api.vhost(ctx)
 		s.tracing = cmp.Or(s.tracing, previous.tracing)
 	})
+	s.login = previous.login
+	if slices.ContainsFunc(subjects, func(subject Subject) bool { return subject.Login }) {
+		asking.Go(func() { s.login = previous.login.refreshed(ctx, api) })
+	}
 	byName := previous.spares(len(s.queues))
 	if !byName {
 		asking.Go(func() { _ = fillList(ctx, api, &fresh.bindings, "bindings", vhost, "") }) // else they are asked for one by one
