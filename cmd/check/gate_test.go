@@ -69,8 +69,8 @@ func TestGate_OnlyWarnsOfItsTime(t *testing.T) {
 		took    time.Duration
 		warns   bool
 	}{
-		{options{gate: true}, 20 * time.Minute, false},
-		{options{gate: true}, 21 * time.Minute, true},
+		{options{gate: true}, 25 * time.Minute, false},
+		{options{gate: true}, 26 * time.Minute, true},
 		{options{all: true}, 90 * time.Minute, false},
 	} {
 		var out bytes.Buffer
