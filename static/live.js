@@ -223,15 +223,10 @@ function receive(message) {
 // The explorer sends a part only when it changes, so one that cannot be shown now is kept for later.
 function status() {
   const { html, sources, total } = feed.status;
-  const broker = $("#broker");
-  const waits = $("#safety:popover-open, #broker form:focus-within"); // Enter would press what has taken a button's place
-  if (html && broker && !waits) {
-    if (broker.contains(document.activeElement) || $("#bypass, #why, #not-copied")) {
-      morph.status(html);
-    } else {
-      broker.outerHTML = html;
-    }
-    if (!$("[data-healthy]")) $("#causes")?.removeAttribute("hidden");
+  const waits = $("#safety:popover-open, #broker form.on:focus-within"); // Enter would press what has taken a button's place
+  if (html && $("#broker") && !waits) {
+    morph.status(html);
+    $("#causes:not([aria-current])")?.toggleAttribute("hidden", Boolean($("[data-healthy]")));
   }
   put("#sources", sources);
   feed.status = { html: waits && html, total: !summary(feed.status) && total };

@@ -79,15 +79,22 @@ function removed(node) {
 }
 
 /**
- * Renews the status without taking the focus from it, or the selection from one of its commands.
- * @param {string} html
+ * Renews the status and the situation without replacing a button, or taking the selection from a command.
+ * @param {string} html the status, and after it the situation of a source without messages
  */
 export function status(html) {
   const page = new DOMParser().parseFromString(html, "text/html");
-
   const shown = document.getElementById("broker");
   const wanted = page.getElementById("broker");
-  if (shown && wanted) morph(shown, wanted);
+  if (!shown || !wanted) return;
+
+  const shownInList = document.querySelector("#empty > .situation");
+  const wantedInList = page.querySelector(".situation");
+  if (shownInList && wantedInList) morph(shownInList, wantedInList);
+  else shownInList?.remove();
+
+  if (wantedInList && !shownInList) wanted.append(wantedInList); // the list still has rows that the source has dropped
+  morph(shown, wanted);
 }
 
 export const controls = "a, button, summary";

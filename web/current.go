@@ -44,10 +44,9 @@ func (s *Server) versionOf(v sources.View, status source.Status) string {
 	sum := fnv.New64a()
 	_, _ = fmt.Fprintln(sum, s.run, s.cfg.Now().Truncate(time.Hour).Unix(), v.End(), status.Left, status.Unseen(), status.Loading(),
 		status.State, status.Mode, status.Held, status.ReadAt.Unix(), status.Scan, status.RefreshCounts, status.Error, status.Notes)
-	_, _ = fmt.Fprintln(sum, shell.StatusWord(status), status.RecentGap)
-	if f := status.Following; f != nil {
-		_, _ = fmt.Fprintln(sum, f.InUse, f.Waiting, f.ReadOffered, f.CopyQuestion, status.Sampling != nil)
-	}
+
+	situation := status.Situation(source.Rights{})
+	_, _ = fmt.Fprintln(sum, situation.Word, situation.Line, situation.Sentence, len(situation.Steps), status.RecentGap, status.Sampling != nil)
 	for _, b := range v.Baselines() {
 		_, _ = fmt.Fprintln(sum, b.Baseline)
 	}

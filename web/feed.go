@@ -14,6 +14,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/listwidth"
@@ -92,9 +93,7 @@ func (s *Server) parseFeed(r *http.Request) (req params.Request, after sources.P
 func (s *Server) listStream(r *http.Request, req params.Request, after sources.Position, searching bool) (live.Stream, *livePage) {
 	view, together, addr := req.View, req.Together, clientOf(r)
 	countsOnly := r.URL.Query().Get("format") == address.FormatCount
-	page := s.parts.open(s, req, addr, feedState{
-		searching: searching, mayCopy: s.mayCopy(r), mayAct: s.mayAct(r), mayTrace: s.mayTrace(r), countsOnly: countsOnly,
-	})
+	page := s.parts.open(s, req, addr, feedState{searching: searching, rights: s.rights(r), mayAct: s.mayAct(r), countsOnly: countsOnly})
 	drawn := page.req
 	drawn.Telling = req.Telling
 	layout := layoutOf(r.Context(), &drawn, listwidth.Frame{}, nil)
@@ -200,9 +199,8 @@ type feedKey struct {
 // feedState is what the status of a feed depends on, beside its URL.
 type feedState struct {
 	searching bool // when the feed began
-	mayCopy   bool
+	rights    source.Rights
 	mayAct    bool
-	mayTrace  bool
 	// countsOnly is set for a list whose rows stand still. Its chart and its sidebar then do so too.
 	countsOnly bool
 }
@@ -297,16 +295,17 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	st := page.status
 	var buf bytes.Buffer
 	v := req.View.Now()
-	frame := shell.Frame{Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now, NoFailures: s.failed.None(v)}
+	frame := shell.Frame{
+		Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now,
+		NoFailures: s.failed.None(v), OpensExchanges: s.opensExchangesOf(v), Queues: s.cfg.Queues != nil,
+		ListIsEmpty: v.Kept() == 0 && !req.Steps,
+	}
 	frame.Holds = acting.Holds(s.cfg.Actions, v, s.base)
-	rights := s.withCopyRight(ctx, page.key.mayCopy)
+	rights := shell.WithRights(ctx, page.key.rights)
 	if page.key.mayAct {
 		rights = shell.WithOperator(rights)
 	}
-	if page.key.mayTrace {
-		rights = shell.WithTracing(rights)
-	}
-	if err := shell.StatusStrip(frame).Render(rights, &buf); err != nil {
+	if err := shell.LiveStatus(frame).Render(rights, &buf); err != nil {
 		return st, err
 	}
 	st.HTML, st.Loading = buf.String(), frame.Broker.InFirstRead()

@@ -202,14 +202,11 @@ func (s *Server) render(w http.ResponseWriter, r *http.Request, status int, c te
 	if _, refused := s.operator(r); refused == nil {
 		r = r.WithContext(shell.WithOperator(r.Context()))
 	}
-	if s.mayTrace(r) {
-		r = r.WithContext(shell.WithTracing(r.Context()))
-	}
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Add("Vary", params.PartHeader)
 	w.WriteHeader(status)
-	return c.Render(s.withCopyRight(r.Context(), s.mayCopy(r)), w)
+	return c.Render(shell.WithRights(r.Context(), s.rights(r)), w)
 }
 
 func noStore(h http.Header) { h.Set("Cache-Control", "no-store") }

@@ -30,7 +30,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	form := r.PostForm
 	action := source.PeekAction(form.Get("do"))
 	steers := slices.Contains([]source.PeekAction{
-		"more", source.Refresh, source.ScanAll, source.StopScan, source.Release, source.AcceptCount,
+		source.ReadMore, source.Refresh, source.ScanAll, source.StopScan, source.Release,
+		source.AcceptCount, source.AcceptUnknownLimit, source.ShowNow,
 		source.TakeSample, source.StopSampling, source.ReadBacklog, source.MarkUnused,
 	}, action)
 	// Without a source, these open the copy of an exchange.
@@ -41,6 +42,10 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	}
 	if copies && !s.mayCopy(r) {
 		return errNoPick
+	}
+	accepts := func(risk source.Risk) bool { return slices.Contains(form["accept"], string(risk)) }
+	if (action == source.AcceptUnknownLimit || accepts(source.RiskUnknownLimit)) && !s.rights(r).UnknownLimit {
+		return gate.ErrRole
 	}
 	if !s.isToken(form.Get("token")) {
 		return errToken
@@ -56,7 +61,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	respond.PauseWithoutMessages(r.Context())
-	look := Look{VHost: form.Get("vhost"), Queue: form.Get("queue"), AcceptCount: form.Get("accept") == string(source.RiskRedeliveryCount)}
+	look := Look{VHost: form.Get("vhost"), Queue: form.Get("queue"), AcceptCount: accepts(source.RiskRedeliveryCount)}
+	look.AcceptUnknownLimit = accepts(source.RiskUnknownLimit)
 	then := pageOfSource(form.Get("then"))
 	look.KeepOthers = isSearch(then)
 	var err error
@@ -126,20 +132,8 @@ func (s *Server) opensExchangesOf(v sources.View) bool {
 	return s.cfg.Pick != nil && reach != nil && reach.Hosts == place.Hosts && (reach.VHost == "" || reach.VHost == place.VHost)
 }
 
-// mayCopy reports whether the user may consent to a copy that has a risk. That binds a queue on the broker, and so can
-// change where messages are routed. Without a login, everybody is an operator if the explorer allows actions.
-func (s *Server) mayCopy(r *http.Request) bool {
-	hasOperators := s.cfg.Guard != nil || s.cfg.Actions != nil
-	return s.cfg.Pick != nil || (hasOperators && gate.Of(r.Context()).Role == access.Operator)
-}
-
-// withCopyRight makes the pages that are rendered with the result offer a copy only if that is allowed.
-func (s *Server) withCopyRight(ctx context.Context, allowed bool) context.Context {
-	if allowed {
-		return ctx
-	}
-	return shell.WithoutCopying(ctx, remedied("Copying is disabled on this page", s.cfg.Remedies.Pick))
-}
+// mayCopy reports whether the user may consent to a copy that has a risk.
+func (s *Server) mayCopy(r *http.Request) bool { return s.rights(r).CopyRefusal == "" }
 
 // isToken reports whether a form comes from a page of this run.
 func (s *Server) isToken(given string) bool {
@@ -159,7 +153,7 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 
 	respond.Pause(r.Context())
 	switch action {
-	case "more":
+	case source.ReadMore:
 		err = steered.LookOn(name)
 	case source.WidenCopy:
 		var request *source.CopyRequest
@@ -179,7 +173,7 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	case s.thenURL(r) != "":
 		s.awaitFirstMessages(r.Context(), name)
 		back = s.thenURL(r)
-	case action == source.AcceptCount && name != "":
+	case (action == source.AcceptCount || action == source.AcceptUnknownLimit) && name != "":
 		s.awaitFirstMessages(r.Context(), name)
 		back = links.OfSource(name)
 	case section == shell.SectionQueues:

@@ -24,8 +24,8 @@ type Look struct {
 	// Stream: it is one, and From is where to begin: "first", "last" or "next".
 	Stream bool
 	From   string
-	// AcceptCount accepts source.RiskRedeliveryCount.
-	AcceptCount bool
+	// AcceptCount accepts source.RiskRedeliveryCount, and AcceptUnknownLimit source.RiskUnknownLimit.
+	AcceptCount, AcceptUnknownLimit bool
 	// KeepOthers closes no source to make room, since the queue is opened for a search that they may have matches of.
 	KeepOthers bool
 
@@ -108,7 +108,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		p.Pick = &queues.Pick{
 			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most,
 			Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(), Follows: rules.Follows,
-			WhileShown: rules.WhileShown, Then: pageOfSource(r.FormValue("then")),
+			UnknownLimit: s.rights(r).UnknownLimit, WhileShown: rules.WhileShown, Then: pageOfSource(r.FormValue("then")),
 		}
 		if isSearch(p.Pick.Then) {
 			p.Pick.Replaces = ""

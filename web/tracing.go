@@ -19,10 +19,6 @@ import (
 
 var errTracing = errors.New("web: tracing was not switched")
 
-// mayTrace reports whether the user may switch tracing. That changes a virtual host for all its applications, so a
-// shared page asks as much as for an action.
-func (s *Server) mayTrace(r *http.Request) bool { return s.cfg.Private || s.mayAct(r) }
-
 // tracingNotice is nil if nobody can switch tracing here, so that pages need not report that they are open.
 func (s *Server) tracingNotice() *shell.Tracing {
 	if s.cfg.Tracing == nil || (!s.cfg.Private && s.cfg.Actions == nil) {
@@ -67,7 +63,7 @@ func (s *Server) serveTracingNotice(w http.ResponseWriter, r *http.Request) erro
 
 // serveTracingSwitch switches tracing on or off, and leads back to the page that asked.
 func (s *Server) serveTracingSwitch(w http.ResponseWriter, r *http.Request) error {
-	if !s.mayTrace(r) {
+	if !s.rights(r).Trace {
 		return errNoActions
 	}
 

@@ -36,10 +36,10 @@ func TestNodeCompatWaitingForConsentIsReady(t *testing.T) {
 	}
 	if !a.freeRequeue {
 		cases = append(cases,
-			waitingSource{[]string{"--queue=limited.dlq", api}, "Read once"},
-			waitingSource{[]string{"--queue=limited.dlq", "--mode=peek", api}, "Read once"},
-			waitingSource{[]string{pattern, api}, "Read once"},
-			waitingSource{[]string{"--queue=limited.dlq", "--management=off"}, "--accept unknown-limit"},
+			waitingSource{[]string{"--queue=limited.dlq", api}, "Show messages"},
+			waitingSource{[]string{"--queue=limited.dlq", "--mode=peek", api}, "Show messages"},
+			waitingSource{[]string{pattern, api}, "Show messages"},
+			waitingSource{[]string{"--queue=limited.dlq", "--management=off"}, `value="accept-unknown-limit"`},
 		)
 	}
 

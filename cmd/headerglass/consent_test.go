@@ -300,7 +300,7 @@ func (p sharedPage) count() (counted struct {
 func (p sharedPage) expectWaiting(name string) {
 	eventual(p.t, name+" offers to read", func() bool {
 		_, body := p.get("/")
-		return bytes.Contains(body, []byte("Show them"))
+		return bytes.Contains(body, []byte("Show messages"))
 	})
 	if status, body := p.get("/readyz"); status != http.StatusOK {
 		p.t.Errorf("%s: /readyz gives %d: %s", name, status, body)

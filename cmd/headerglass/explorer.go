@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -22,6 +23,7 @@ import (
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -32,6 +34,7 @@ const shutdownTime = 5 * time.Second
 // AfterApply refuses to show messages to a network by accident.
 func (f *explorerFlags) AfterApply(kctx *kong.Context, env environment) error {
 	f.bodyLimitSet = flagGiven(kctx, env, "body-limit")
+	f.formatGiven = flagGiven(kctx, env, "log-format")
 	// A log line that nobody reads any more must not end what holds messages.
 	signal.Ignore(syscall.SIGPIPE)
 	host, port, err := net.SplitHostPort(f.Listen)
@@ -89,7 +92,12 @@ func (f *explorerFlags) logger(w io.Writer) *slog.Logger {
 	if f.LogFormat == "json" {
 		return slog.New(slog.NewJSONHandler(w, opts))
 	}
-	return slog.New(slog.NewTextHandler(w, opts))
+	if f.formatGiven || f.LogLevel < slog.LevelInfo || !isTerminal(w) {
+		return slog.New(slog.NewTextHandler(w, opts))
+	}
+
+	f.terminal = cmp.Or(f.terminal, &terminal{out: w, level: f.LogLevel})
+	return slog.New(terminalLog{to: f.terminal})
 }
 
 // budget is how many bytes work in progress may take beside the messages: pages, exports, live
@@ -138,8 +146,6 @@ type exploration struct {
 	firstMessages string
 	// opened, if set, is called when the sources are open.
 	opened func([]sources.Source)
-	// typo, if set, holds back the printed URL.
-	typo *typoWaiter
 }
 
 // open opens the sources, and tells the page about them.
@@ -177,7 +183,8 @@ func isSearch(s supervisor.Spec) bool { return s.Search != nil }
 // explore serves the page and reads the sources until ctx is done, or the server or an essential
 // source fails.
 func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) error {
-	log := x.typo.quieten(f.logger(std.err))
+	log := f.logger(std.err)
+	defer f.terminal.release()
 	sup, err := f.supervisor(std, log, x.pastActions)
 	if err != nil {
 		return err
@@ -216,7 +223,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 		return usageError{err.Error()}
 	}
 	defer site.Close()
-	return f.serve(ctx, std, log, site, tlsConfig, x.typo, func(ctx context.Context, page string) error {
+	return f.serve(ctx, std, log, site, tlsConfig, func(ctx context.Context, page string) error {
 		cfg.Watches.SetPage(page)
 		defer count(ctx, cfg.Watches, site.RootSources())()
 		defer site.KeepTracing(ctx)()
@@ -254,7 +261,7 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 // serve listens, and runs the server and read until ctx is done or either ends. It prints the URL
 // once the explorer answers. read is told the URL at which users reach the page, or "" if that is unknown.
 func (f *explorerFlags) serve(
-	ctx context.Context, std stdio, log *slog.Logger, site *web.Server, tlsConfig *tls.Config, typo *typoWaiter,
+	ctx context.Context, std stdio, log *slog.Logger, site *web.Server, tlsConfig *tls.Config,
 	read func(ctx context.Context, page string) error,
 ) error {
 	listener, err := net.Listen("tcp", f.Listen)
@@ -282,8 +289,10 @@ func (f *explorerFlags) serve(
 			serveErr = err
 		}
 	})
-	if typo.wait(ctx) {
-		fmt.Fprintln(std.out, "headerglass:", listening)
+	fmt.Fprintln(std.out, "headerglass:", listening)
+	if f.terminal != nil {
+		f.terminal.release()
+		f.terminal.followSituations(ctx, site.Sources(), site.RightsOf(access.Operator))
 	}
 
 	<-ctx.Done()

@@ -68,7 +68,7 @@ func mayBeStarting(err error) bool {
 // reportConnection says why the first connection has failed. The explorer still starts, since a broker that is
 // being set up may get its users and virtual hosts later.
 func (c *serveCmd) reportConnection(stderr io.Writer, err error) {
-	if c.LogFormat == "json" {
+	if c.LogFormat == "json" || c.terminal != nil {
 		c.logger(stderr).Error(err.Error())
 		return
 	}

@@ -49,6 +49,9 @@ type limitFlags struct {
 
 // logFlags say what is logged, and how.
 type logFlags struct {
-	LogFormat string     `default:"text" help:"Log format: text or json. The log goes to standard error." enum:"text,json"`
+	LogFormat string     `default:"text" help:"Log format: text or json. The log goes to standard error. Without this flag, a terminal gets plain sentences instead." enum:"text,json"`
 	LogLevel  slog.Level `default:"info" help:"Log level: debug, info, warn or error (${default})."`
+
+	formatGiven bool
+	terminal    *terminal // set by logger, if sentences take the place of the log
 }

@@ -139,10 +139,10 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 		}
 		return
 	}
-	user.reads("#question", "delivery limit of 20")
+	user.reads("#situation", "delivery limit of 20")
 	user.audit("question")
 	p.untilWaiting(t, "counted", 5)
-	user.hit("Read once")
+	user.hit("Show messages")
 	user.reads("#broker", "delivery 1 of 20")
 	user.hit("Release")
 	user.reads("#broker", "Refresh")

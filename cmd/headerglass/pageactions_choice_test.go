@@ -208,7 +208,7 @@ func TestNodeATickNeverPassesToAnotherMessage(t *testing.T) {
 		asks := false
 		eventual(t, "the queue is read, or the page asks", func() bool {
 			page := string(get(t, x.site+"/s/q/?view=list", http.StatusOK))
-			asks = strings.Contains(page, "Show them")
+			asks = strings.Contains(page, "Show messages")
 			return asks || strings.Contains(page, `data-seq="q:1"`)
 		})
 		if asks {

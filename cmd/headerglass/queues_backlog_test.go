@@ -93,7 +93,7 @@ func TestNodeBacklog(t *testing.T) {
 	eventually.Contains(t, hangTimeout, "the export has the total", exported, "searched 10000 of 20200")
 
 	user := visit(t, site)
-	user.reads("#coverage", "Only the oldest 10,000 of 20,200 messages were searched.")
+	user.reads("#situation", "Only the oldest 10,000 of 20,200 messages were searched.")
 	user.click("Messages")
 	user.reads("#rows", "id-10000")
 	user.firstRowIsInTheTopThird()

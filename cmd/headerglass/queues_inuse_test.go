@@ -125,7 +125,7 @@ func tracingShowsTheDefaultExchange(t *testing.T) {
 		t.Errorf("copied %q, want trace_on for %s", command, uri.Vhost)
 	}
 
-	p.hitAmong("summary", "Without rabbitmqctl")
+	p.hitAmong("summary", "Why?")
 	p.hit("Copy the request")
 	until(t, p.ctx, "the request is copied", `/^curl .*"tracing":true/.test(window.copied)`)
 	p.fitsPhoneAndDesktop("request")
@@ -133,7 +133,7 @@ func tracingShowsTheDefaultExchange(t *testing.T) {
 	sharedNode.Node(t).TraceOn(t, uri.Vhost)
 	q.sendThrough("", "orders", 20)
 	p.awaitRows(20)
-	until(t, p.ctx, "the offer goes, without a reload", `window.copied && !document.querySelector("#bypass")`)
+	until(t, p.ctx, "the offer goes, without a reload", `window.copied && !document.querySelector("#situation")`)
 	p.reads("#status", "Live")
 	p.reads("#total", "20 messages")
 	p.hitAmong("#rows tr[data-seq]", fmt.Sprint(q.sent))
@@ -148,11 +148,11 @@ func backlogWaitsForAClick(t *testing.T) {
 	q := startStuckQueue(t, 30)
 	p := q.explore("orders", "--management", q.management)
 
-	p.reads("#coverage", "30 messages are waiting.")
+	p.reads("#situation", "30 messages are waiting in orders")
 	p.hitAmong("summary", "Why?")
-	p.reads("#coverage", "in use")
-	p.reads("#coverage", "1 message that another client holds")
-	until(t, p.ctx, "no warning repeats it", `document.querySelectorAll("#broker .trouble").length === 1`)
+	p.reads("#situation", "in use")
+	p.reads("#situation", "1 message that another client holds")
+	until(t, p.ctx, "no warning repeats it", `!document.querySelector("#broker .trouble")`)
 	p.fitsPhoneAndDesktop("unread")
 	browsertest.Axe(t, p.ctx, "the offer of the backlog")
 	first, found, err := q.ch.Get("orders", true)
@@ -160,7 +160,7 @@ func backlogWaitsForAClick(t *testing.T) {
 		t.Fatalf("before the click: found %t, redelivered %t, error %v; want an unmarked message", found, first.Redelivered, err)
 	}
 
-	p.hit("Show them")
+	p.hit("Show messages")
 	p.awaitRows(29)
 	q.untilWaiting(t, "orders", 29)
 }
@@ -174,22 +174,25 @@ func helloWorldAfterItsConsumer(t *testing.T) {
 	noError(t, q.ch.Cancel("application", false))
 	q.sendThrough("", "orders", 3)
 	eventually.Equal(t, hangTimeout, "all that the page says below its bar", func() string {
-		return eval[string](t, p.ctx, `[...document.querySelectorAll(".trouble, #bypass, #empty")]
+		return eval[string](t, p.ctx, `[...document.querySelectorAll(".trouble, #empty")]
 			.filter((part) => part.checkVisibility()).map((part) => part.innerText).join(" ").replace(/\s+/g, " ")`)
-	}, "3 messages are waiting. Show them This marks them as redelivered. Why?")
+	}, "3 messages are waiting in orders The queue is in use: a consumer has subscribed. "+
+		"Show messages They stay in the queue, marked as redelivered. Why?")
 	until(t, p.ctx, "there is one button, and it is the main one",
-		`[...document.querySelectorAll("#broker button:not(#status)")].map((b) => b.matches(".go")).join() === "true"`)
+		`[...document.querySelectorAll("#broker button:not(#status), #empty button")].map((b) => b.matches(".go")).join() === "true"`)
 	p.audit("waiting")
 
 	do(t, p.ctx, "open Why? by keyboard", browsertest.SendKeys("#why summary", "\r"))
 	p.sees("in use", "count as a failure")
-	eval[any](t, p.ctx, `document.querySelector("#broker").prepend("a part that the next status lacks"); null`)
+	eval[any](t, p.ctx, `document.querySelector("#situation").prepend("a part that the next status lacks");
+		window.offered = document.querySelector("#situation button"); null`)
 	q.sendThrough("", "orders", 1)
-	p.reads("#coverage", "4 messages are waiting.")
+	p.reads("#situation", "4 messages are waiting in orders")
 	until(t, p.ctx, "Why? stays open, with the focus", `document.activeElement.matches("#why[open] summary")`)
+	until(t, p.ctx, "the button was not replaced", `window.offered.isConnected`)
 	p.fitsPhoneAndDesktop("why")
 
-	p.hit("Show them")
+	p.hit("Show messages")
 	p.awaitRows(4)
 
 	q.sendThrough("", "orders", 1)
@@ -213,7 +216,7 @@ func sampleSaysSo(t *testing.T) {
 	q.awaitConsumed()
 
 	until(t, p.ctx, "no green status, and what would show more", `document.querySelector("#status.good") === null &&
-		document.querySelector("#broker").innerText.includes("--management URL")`)
+		document.querySelector("#situation").textContent.includes("--management URL")`)
 	expectShortfall(t, p.site, "sample")
 	p.fitsPhoneAndDesktop("sample")
 
@@ -229,7 +232,7 @@ func riskyCopyWaitsForConsent(t *testing.T) {
 	p := q.explore("orders", "--management", q.management)
 
 	p.sees("Copy anyway")
-	until(t, p.ctx, "the risk is named once", `document.querySelector("#broker").innerText.split("has an alternate exchange").length === 2`)
+	until(t, p.ctx, "the risk is named once", `document.body.innerText.split("has an alternate exchange").length === 2`)
 	p.fitsPhoneAndDesktop("question")
 	browsertest.Axe(t, p.ctx, "the question")
 	p.hit("Copy anyway")

@@ -217,10 +217,10 @@ func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 	user.open("/")
 	user.click("Read all 28")
 	if !a.freeRequeue {
-		user.reads("#question", "s29.dlq")
+		user.reads("#situation", "s29.dlq")
 		user.reads(".picker", "25 of 28 queues")
 		user.audit("question")
-		user.hit("Read once")
+		user.hit("Show messages")
 		user.steps--
 	}
 	user.reads(".page-head", "2,160 failed messages, ")

@@ -31,11 +31,11 @@ func TestNodeBacklogBehindASingleActiveConsumer(t *testing.T) {
 			p := q.explore("orders", "--management", q.management)
 			p.reads("#broker", reason)
 			p.picture("single-active-" + kind)
-			until(t, p.ctx, "nothing offers a read", `!/Show them|Read once|Take a sample/.test(document.body.innerText)`)
+			until(t, p.ctx, "nothing offers a read", `!/Show messages|Take a sample/.test(document.body.innerText)`)
 
 			noError(t, q.ch.Cancel("worker", false))
 			noError(t, q.ch.Nack(0, true, true))
-			until(t, p.ctx, "a read is offered once the worker has left", `/Show them|Read once/.test(document.body.innerText)`)
+			until(t, p.ctx, "a read is offered once the worker has left", `/Show messages/.test(document.body.innerText)`)
 			q.untilWaiting(t, "orders", 20)
 		})
 	}

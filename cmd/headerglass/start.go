@@ -12,6 +12,7 @@ import (
 
 // Run shows what is read until a signal arrives.
 func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form urlForm) error {
+	defer func() { c.terminal.release() }()
 	s, err := c.checkOptions(kctx, std, form)
 	if err != nil {
 		return err
@@ -25,11 +26,11 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	if err != nil {
 		return err
 	}
-	if x.typo, err = s.checkNames(ctx, x); err != nil {
+	if err := s.checkNames(ctx, x); err != nil {
 		return err
 	}
 
-	if len(x.specs) == 0 && !s.searched && x.typo == nil { // nothing would connect until somebody opens a queue
+	if len(x.specs) == 0 && (!s.searched || s.isHeldBack(s.unconnected)) { // nothing would connect until somebody opens a queue
 		defer c.checkLogin(ctx, std.err, x)()
 	}
 	return c.explore(ctx, std, x)
@@ -84,7 +85,7 @@ func (s *start) connect(ctx context.Context) error {
 	return nil
 }
 
-// isHeldBack reports whether err is a typo, which checkNames tells in place of the page's URL.
+// isHeldBack reports whether err is a typo, which a source or checkLogin tells, so that it is said only once.
 func (s *start) isHeldBack(err error) bool { return s.stopsAtTypo && isTypo(err) }
 
 // complete fills in what the flags, or a source of the configuration file, leave open. It reports whether it has
@@ -160,18 +161,10 @@ func (s *start) addQueueList(x *exploration) {
 	}
 }
 
-// checkNames returns a waiter if the broker refuses a name or a password, or with --exit-on-error that refusal.
-func (s *start) checkNames(ctx context.Context, x exploration) (waiter *typoWaiter, refusal error) {
-	recheck := x.typoCheck()
-	typo := s.unconnected
-	if s.stopsAtTypo && typo == nil {
-		typo = recheck(ctx)
+// checkNames ends a start with --exit-on-error before its URL is printed, if the broker refuses a name or a password.
+func (s *start) checkNames(ctx context.Context, x exploration) error {
+	if !s.stopsAtTypo || !s.ExitOnError || s.unconnected != nil {
+		return nil
 	}
-
-	if s.isHeldBack(typo) && s.ExitOnError {
-		refusal = typo
-	} else if s.isHeldBack(typo) {
-		waiter = &typoWaiter{stderr: s.std.err, typo: typo, recheck: recheck}
-	}
-	return waiter, refusal
+	return findTypo(ctx, x)
 }

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -77,15 +78,16 @@ func TestTypoIsSaidOnceOnATerminal(t *testing.T) {
 		address + "/%2f/messages":                                "/%2F messages",
 	} {
 		screen := startOnTerminal(t, append(strings.Fields(line), "--management", api, "--listen", "127.0.0.1:0")...)
-		screen.readUntil("Ctrl-C")
+		screen.readUntil(want)
 		_, _ = screen.terminal.WriteString("\x03") // with --exit-on-error it has ended
 		screen.readUntil("the end, which is never printed")
 		_ = screen.cmd.Wait()
 
 		code, said := screen.cmd.ProcessState.ExitCode(), strings.Join(strings.Fields(screen.text), " ")
 		wantCode := map[bool]int{false: exitOK, true: exitFailed}[strings.Contains(line, "--exit-on-error")]
-		if code != wantCode || strings.Count(said, want) != 1 || strings.Count(said, "headerglass:") != 1 {
-			t.Errorf("%s: exit code %d: %s\nwant only %s", line, code, said, want)
+		urlIsFirst := strings.HasPrefix(said, "headerglass: http://127.0.0.1:")
+		if code != wantCode || strings.Count(said, want) != 1 || strings.Count(said, "headerglass:") != 1 || urlIsFirst != (code == exitOK) {
+			t.Errorf("%s: exit code %d: %s\nwant the URL unless it fails, and then only %s", line, code, said, want)
 		}
 	}
 }
@@ -97,13 +99,26 @@ func TestAQueueThatIsDeclaredLaterIsShownOnATerminal(t *testing.T) {
 	noError(t, err)
 	noError(t, free.Close())
 	screen := startOnTerminal(t, server.URL(), "late", "--management", "off", "--listen", free.Addr().String())
-	screen.readUntil("Ctrl-C")
+	screen.readUntil("does not exist")
 	get(t, "http://"+free.Addr().String()+"/healthz", http.StatusOK)
 
 	server.Declare("late")
-	screen.readUntil("http://127.0.0.1")
-	if !strings.Contains(screen.text, "http://127.0.0.1") {
-		t.Errorf("got %s, want the page's URL", screen.text)
+	screen.readUntil("appear here.")
+	want := regexp.MustCompile(`(?s)^headerglass: http://127\.0\.0\.1:\d+/\s+Waiting for the queue late\. .*No messages yet\. Messages that arrive in late`)
+	if !want.MatchString(screen.text) || strings.Contains(screen.text, "level=") {
+		t.Errorf("got %s, want the page's URL, and then a sentence for each situation", screen.text)
+	}
+
+	noError(t, screen.cmd.Process.Kill())
+	_ = screen.cmd.Wait()
+}
+
+func TestAChosenLogFormatStaysOnATerminal(t *testing.T) {
+	t.Parallel()
+	screen := startOnTerminal(t, ordersBroker(t, 0).URL(), "orders", "--management", "off", "--listen", "127.0.0.1:0", "--log-format", "text")
+	screen.readUntil("msg=consuming")
+	if !strings.Contains(screen.text, "level=INFO msg=consuming") || strings.Contains(screen.text, "No messages yet") {
+		t.Errorf("got %s, want the log, and no situation", screen.text)
 	}
 
 	noError(t, screen.cmd.Process.Kill())

@@ -155,7 +155,7 @@ func (j *trafficJourney) openExchange() {
 	j.picture("queues")
 
 	j.press("#exchange-list button", "shop.events")
-	j.reads("#not-copied", "match no binding")
+	j.reads("#situation", "match no binding")
 	j.order("C-1")
 	j.Await("the exchange has the order", `$$("#rows tr[data-seq]").length`, 1)
 	j.picture("exchange")
@@ -164,21 +164,21 @@ func (j *trafficJourney) openExchange() {
 func (j *trafficJourney) watchCopies() {
 	j.press(".top a", "Queues")
 	j.press("#watch-traffic button", "")
-	j.reads("#not-copied", "This leaves out the default exchange")
+	j.reads("#situation", "This leaves out the default exchange")
 
 	j.rows = slices.DeleteFunc(j.order("C-2"), func(row string) bool {
 		return strings.HasPrefix(row, "(default)") || strings.HasSuffix(row, "no queue")
 	})
 	j.awaitRows()
 
-	j.press("#see-those summary", "")
-	j.reads("#see-those", "rabbitmqctl trace_on -p")
+	j.press("#why summary", "")
+	j.reads("#why", "rabbitmqctl trace_on -p")
 	j.picture("copies")
 }
 
 func (j *trafficJourney) watchFirehose() {
 	j.broker.node.TraceOn(j.t, j.broker.vhost)
-	j.Await("nothing is left out", `$("#not-copied")`, "null")
+	j.Await("nothing is left out", `$("#situation")`, "null")
 
 	j.rows = append(j.rows, j.order("C-3")...)
 	j.awaitRows()

@@ -53,6 +53,10 @@ type Following struct {
 	// ReadOffered says that ReadBacklog would read the queue. ReadCost says in whole sentences what that does to it.
 	ReadOffered bool
 	ReadCost    string
+	// NoRepeat is a clause on why even an unused queue is read only on request. It is empty if there is no such reason.
+	NoRepeat string
+	// AsksAhead is set while no message waits for Preflight.Consent yet, but the next one could not appear without it.
+	AsksAhead bool
 	// Unverified says in a sentence why messages may have passed unseen. It is empty if the broker's counts show that
 	// none has.
 	Unverified string

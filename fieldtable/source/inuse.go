@@ -12,6 +12,8 @@ type Copying struct {
 	Queue string
 	// Bindings counts the bindings of the temporary queue, and Skipped those that could not be copied.
 	Bindings, Skipped int
+	// Unlisted is set if the bindings of Queue are unknown, because there is no management API.
+	Unlisted bool
 	// Overflowed is set once the temporary queue has reached its length limit, where it drops its oldest messages.
 	Overflowed bool
 	// Missed is how many more messages were published to Queue than were copied, at least. They usually came
@@ -35,8 +37,6 @@ type Sampling struct {
 	Last time.Time
 	// Repeats is false if the next sample waits for TakeSample.
 	Repeats bool
-	// CopyQuestion names the risk of a copy, in whole sentences, while the source waits for AcceptCopy.
-	CopyQuestion string
 }
 
 // CopyConsumerTag starts the consumer tag of every message that came from a copy of a queue.

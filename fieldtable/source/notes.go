@@ -16,7 +16,7 @@ const (
 	NoteBypass                            // repeats Following.Bypass
 	NoteMissed                            // repeats Copying.Missed
 	NoteHeldElsewhere                     // repeats Status.HeldElsewhere
-	NoteUnread                            // why Status.Unread messages wait for ReadBacklog
+	NoteUnread                            // why waiting or new messages are not read
 	NoteLeftQueue                         // a temporary queue may be left bound; the cure's shell command follows the first ": "
 	NoteLeftOut                           // repeats Copying.LeftOut
 )

@@ -1,6 +1,9 @@
 package source
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Risk names a way in which reading can lose, divert or delay messages.
 type Risk string
@@ -60,6 +63,8 @@ type Preflight struct {
 	// Refusal names every refused risk and all that is needed to continue. It is empty unless
 	// Verdict is Refuse.
 	Refusal string
+	// Remedy is the end of Refusal, which says what is needed.
+	Remedy string
 	// Consumers counts the other consumers of a queue whose source adapts to them. If there are any, the source
 	// will copy the queue if Copies is set, and otherwise needs tracing or a sample.
 	Consumers int
@@ -93,16 +98,24 @@ func (p Preflight) Refused() []Finding {
 	return slices.DeleteFunc(slices.Clone(p.Findings), func(f Finding) bool { return f.Verdict != Refuse })
 }
 
-// Confirmable reports whether a page may ask the user about every refusal of a read: that it counts toward a known
-// delivery limit, marks the messages of a queue in use, or starts their retry delay.
-func (p Preflight) Confirmable() bool {
+// Consent returns the request that accepts every refusal of a read, or "" if one of them needs a flag. A page may ask
+// whether a read may count toward a delivery limit, mark the messages of a queue in use, or start their retry delay.
+func (p Preflight) Consent() (request PeekAction) {
 	for _, f := range p.Refused() {
-		if f.Risk != RiskRedeliveryCount && f.Risk != RiskSharedQueue && f.Risk != RiskDelayedRetry {
-			return false
+		switch f.Risk {
+		case RiskRedeliveryCount, RiskSharedQueue, RiskDelayedRetry:
+			request = cmp.Or(request, AcceptCount)
+		case RiskUnknownLimit:
+			request = AcceptUnknownLimit
+		default:
+			return ""
 		}
 	}
-	return p.Verdict == Refuse
+	return request
 }
+
+// Confirmable reports whether a read is refused, and a button can lift that.
+func (p Preflight) Confirmable() bool { return p.Consent() != "" }
 
 // Harmless reports whether the check has run and found no risk.
 func (p Preflight) Harmless() bool {

@@ -6,7 +6,7 @@ type Scan struct {
 	Offered, Running bool
 	// Releasable says that Release would requeue something.
 	Releasable bool
-	// Asking says that peek reads nothing until AcceptCount.
+	// Asking says that peek reads nothing until Preflight.Consent is requested.
 	Asking bool
 	// SampleOffered says that TakeSample would read the queue.
 	SampleOffered bool
@@ -26,7 +26,11 @@ const (
 	Yield PeekAction = "yield"
 	// AcceptCount accepts RiskRedeliveryCount.
 	AcceptCount PeekAction = "accept"
-	// AcceptCopy answers the CopyQuestion of Following or Sampling with yes, or a LeftOut that Asks.
+	// AcceptUnknownLimit accepts RiskUnknownLimit too.
+	AcceptUnknownLimit PeekAction = "accept-unknown-limit"
+	// ReadMore raises the peek window, or reads again where that counts as no delivery.
+	ReadMore PeekAction = "more"
+	// AcceptCopy answers the CopyQuestion of Following with yes, or a LeftOut that Asks.
 	AcceptCopy PeekAction = "copy"
 	// WidenCopy takes the step of a CopyOffer, with a CopyRequest.
 	WidenCopy PeekAction = "copy-all"

@@ -149,9 +149,8 @@ type Status struct {
 	OffsetGaps, LeftOut uint64
 
 	// Undeliverable counts the messages of a stream that the broker could not deliver, so that
-	// reading went on behind them; UndeliverableAt is the offset of the last of them.
-	Undeliverable   uint64
-	UndeliverableAt int64
+	// reading went on behind them.
+	Undeliverable uint64
 
 	// Gaps are when Copy was not connected, oldest first: what the exchange routed then was not
 	// copied.

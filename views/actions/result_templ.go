@@ -194,7 +194,7 @@ func redriveResult(j *Job) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = shell.LookOn(j.Frame, q.Source, q.Status).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = shell.StepButton(j.Frame, q.Source, q.Status.RereadStep()).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

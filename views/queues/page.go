@@ -63,8 +63,15 @@ type Pick struct {
 	Opened  []string // sources that are
 	// Replaces is the source that is closed when another is opened; "": none.
 	Replaces string
+	// UnknownLimit is as in source.Rights.
+	UnknownLimit bool
 	// Then is the page to show of the queue that is opened, below its source's URL; "": its first page.
 	Then string
+}
+
+// asks reports whether the user may accept all that the check has refused.
+func (p *Pick) asks(checked source.Preflight) bool {
+	return checked.Confirmable() && (p.UnknownLimit || checked.Consent() != source.AcceptUnknownLimit)
 }
 
 // full reports whether no more can be opened.
@@ -189,7 +196,7 @@ func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 	switch {
 	case p.full():
 		return fmt.Sprintf("%s are open from this page, which is the limit. Close one first.", kit.Plural(p.Most, "queue"))
-	case checked.Confirmable():
+	case p.asks(checked):
 	case checked.Verdict != "":
 		return checked.Refusal
 	case q.Counts() && q.Type != "stream":

@@ -1,6 +1,10 @@
 package shell
 
-import "context"
+import (
+	"context"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
 
 type operatorKey struct{}
 
@@ -11,26 +15,16 @@ func WithOperator(ctx context.Context) context.Context {
 
 func isOperator(ctx context.Context) bool { return ctx.Value(operatorKey{}) != nil }
 
-type tracingKey struct{}
+type rightsKey struct{}
 
-// WithTracing makes the pages that are rendered with the result offer the buttons that switch tracing.
-func WithTracing(ctx context.Context) context.Context {
-	return context.WithValue(ctx, tracingKey{}, true)
+// WithRights makes the pages that are rendered with the result offer the steps that these rights allow.
+func WithRights(ctx context.Context, rights source.Rights) context.Context {
+	return context.WithValue(ctx, rightsKey{}, rights)
 }
 
-func mayTrace(ctx context.Context) bool { return ctx.Value(tracingKey{}) != nil }
-
-type copyRefusalKey struct{}
-
-// WithoutCopying makes the pages that are rendered with the result show a sentence instead of the button Copy anyway.
-func WithoutCopying(ctx context.Context, refusal string) context.Context {
-	return context.WithValue(ctx, copyRefusalKey{}, refusal)
-}
-
-// copyRefusal is empty if the user may consent to a copy.
-func copyRefusal(ctx context.Context) string {
-	refusal, _ := ctx.Value(copyRefusalKey{}).(string)
-	return refusal
+func rightsOf(ctx context.Context) source.Rights {
+	rights, _ := ctx.Value(rightsKey{}).(source.Rights)
+	return rights
 }
 
 // Redrive is a button that leads to the plan of a redrive.

@@ -33,6 +33,8 @@ type Frame struct {
 	OpensExchanges bool
 	// NoFailures says that no stored message records a failure.
 	NoFailures bool
+	// ListIsEmpty says that the page's list has no message to show, and has the source's situation instead.
+	ListIsEmpty bool
 	// SourceNames has all sources, if there can be several.
 	SourceNames []string
 	// Qualifier follows the name of the page's only queue where that alone is ambiguous, as in " in staging".

@@ -132,7 +132,7 @@ func TestAStoppedQueueHasOneButton(t *testing.T) {
 
 		html := strip(t, s)
 		buttons := submitButton.FindAllStringSubmatch(html, -1)
-		if len(buttons) != 1 || buttons[0][1] != want || strings.Contains(html, `id="bypass"`) {
+		if len(buttons) != 1 || buttons[0][1] != want || strings.Contains(html, `id="situation"`) {
 			t.Errorf("got %s, want only the button %q", html, want)
 		}
 	}

@@ -32,6 +32,7 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		}
 	}
 	tracing := &source.TraceOffer{On: []string{"on"}, OnRequest: "curl <on>", OffRequest: "curl off"}
+	counts := source.Preflight{Verdict: source.Refuse, Findings: []source.Finding{{Risk: source.RiskRedeliveryCount, Verdict: source.Refuse}}}
 	quiet := []string{"trouble", "Partial", "<form"}
 
 	for name, c := range map[string]struct {
@@ -61,12 +62,12 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"backlog": {
 			followed(source.Following{InUse: "it has a consumer", ReadOffered: true, ReadCost: "It reorders."}, 600),
-			[]string{"600 messages are waiting.", "Show them", "redelivered", "Why?", "it has a consumer", "It reorders."},
+			[]string{"600 messages are waiting", "Show messages", "redelivered", "Why?", "it has a consumer", "It reorders."},
 			[]string{"not searched", "Live", "copy of"},
 		},
 		"backlog and bypass": {
 			followed(source.Following{Worker: true, ReadOffered: true, Bypass: &source.Bypass{}, Tracing: tracing}, 1),
-			[]string{"1 message is waiting.", `class="read go"`, `class="copyline js">Copy the command`, "curl &lt;on&gt;", "curl off"},
+			[]string{"1 message is waiting", `class="go">Show messages`, `class="copyline js">Copy the command`, "curl &lt;on&gt;", "curl off"},
 			[]string{"go copyline"},
 		},
 		"connecting": {
@@ -74,7 +75,7 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 			[]string{"Connecting"}, quiet,
 		},
 		"just arrived":          {unused(source.Following{JustArrived: true, ReadOffered: true}), []string{"Live"}, quiet},
-		"waiting for a poller":  {unused(source.Following{Waiting: true, ReadOffered: true}), []string{"Live"}, quiet},
+		"waiting for a poller":  {unused(source.Following{Waiting: true, ReadOffered: true}), []string{"Live", "3 messages have arrived", "Show now"}, []string{"Partial"}},
 		"the pass at opening":   {unused(source.Following{Reading: true, ReadOffered: true}), []string{"Reading"}, quiet},
 		"a copied quorum queue": {unused(source.Following{}), nil, []string{"delivery 1"}},
 		"a quorum queue that was read": {
@@ -116,16 +117,19 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		"overflowed copy": {copyOf(source.Copying{Overflowed: true}, source.Scan{}), []string{"Partial"}, []string{"good"}},
 		"skipped binding": {copyOf(source.Copying{Skipped: 1}, source.Scan{}), []string{"Partial"}, []string{"good"}},
 		"a backlog that costs a delivery": {
-			with(followed(source.Following{InUse: "it had a consumer"}, 3), func(s *source.Status) { s.Scan.Asking = true }),
-			[]string{"Not read yet", "3 messages are waiting.", `class="accept go"`}, []string{"Live", "copy of"},
+			with(followed(source.Following{InUse: "it had a consumer"}, 3), func(s *source.Status) {
+				s.Scan.Asking = true
+				s.Preflight = counts
+			}),
+			[]string{"Not read yet", "3 messages are waiting", `value="accept"`, `class="go">Show messages`}, []string{"Live", "copy of"},
 		},
 		"a backlog with a note": {
 			with(followed(source.Following{ReadOffered: true}, 3), func(s *source.Status) { s.AddNote(source.NoteUnread, "Add a flag.") }),
-			[]string{"Why?</summary><p>Add a flag."}, []string{`<p class="trouble`},
+			[]string{"Show messages"}, []string{"Add a flag.", `<p class="trouble`},
 		},
 		"copy beside a question": {
-			copyOf(source.Copying{}, source.Scan{Asking: true}),
-			[]string{"Live", "already in the queue", "Read once"}, []string{"Not read yet"},
+			with(copyOf(source.Copying{}, source.Scan{Asking: true}), func(s *source.Status) { s.Preflight = counts }),
+			[]string{"Live", "uses one delivery", "Show messages"}, []string{"Not read yet"},
 		},
 	} {
 		var html strings.Builder

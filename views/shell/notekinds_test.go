@@ -16,7 +16,7 @@ func TestNotesAreToldApartByKind(t *testing.T) {
 	s.AddNote(source.NoteLake, "d")
 
 	want := []statusNote{{misleading, modeTopic(s)}, {"d", "parquet"}}
-	if got := notes(s); !slices.Equal(got, want) {
+	if got := notes(s, s.Situation(source.Rights{})); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

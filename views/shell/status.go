@@ -114,12 +114,12 @@ func conductOf(s source.Status) conduct {
 	}
 	c = c.withoutHolding(s)
 	c.costs = c.class == "takes" || (s.Mode == source.Peek && s.Held > 0 && !s.Browsing && s.Following == nil && !s.OnlySamples())
-	if isStopped(s) {
+	if s.TimedOut() {
 		c.class = "safe"
 		c.doing = "Reading has stopped, because its time ran out. Nothing is held, and the stored messages stay here."
 		c.exit = ""
 	}
-	if s.Preflight.Verdict == source.Refuse && !s.Scan.Asking {
+	if s.Preflight.Verdict == source.Refuse && !s.Preflight.Confirmable() {
 		c.badge, c.doing, c.exit = "", "The preflight check refused to read this "+s.Noun()+".", ""
 	}
 	return c
@@ -224,7 +224,7 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 	}
 	counted("Skipped as undeliverable", s.Undeliverable)
 	state := s.State.String()
-	if isStopped(s) {
+	if s.TimedOut() {
 		state = source.Stopped.String()
 	}
 	if since := when(s.Since); since != "" {
@@ -320,8 +320,8 @@ func keptTitle(s source.Status) string {
 type statusNote struct{ text, topic string }
 
 // notes are what the status has to say beside an error.
-func notes(s source.Status) (list []statusNote) {
-	for _, note := range withoutRepeats(s) {
+func notes(s source.Status, it source.Situation) (list []statusNote) {
+	for _, note := range it.Warnings {
 		if s.NoteKinds[note] != source.NoteLeftQueue { // which has a banner
 			list = append(list, statusNote{note, noteTopic(s, note)})
 		}

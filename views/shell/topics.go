@@ -13,6 +13,43 @@ const (
 	inUseTopic     = "reading-queues#a-queue-that-is-in-use"
 )
 
+// situationTopic returns the section of the manual that explains a situation.
+func situationTopic(it source.Situation, s source.Status) string {
+	switch it.Kind {
+	case source.Failing, source.NameMissing:
+		return errorTopic(s)
+	case source.Forbidden, source.AllWell, source.NoSource: // the last two have only risks to explain
+		return preflightTopic
+	case source.RiskyCopy:
+		return "reading-queues#when-routing-changes"
+	case source.BacklogUnread:
+		return backlogTopic(s)
+	case source.BacklogDue:
+		return "reading-queues#following-a-queue"
+	case source.PartlyRead:
+		return coverageTopic(s)
+	case source.WorkerTakes:
+		return "reading-queues#tracing"
+	case source.PartlyCopied:
+		return leftOutTopic(s)
+	}
+	return modeTopic(s)
+}
+
+func backlogTopic(s source.Status) string {
+	if s.Preflight.Confirmable() && s.QueueType != "classic" {
+		return "reading-queues#quorum-queues"
+	}
+	return inUseTopic
+}
+
+func leftOutTopic(s source.Status) string {
+	if s.AllTraffic != nil {
+		return "reading-queues#all-traffic"
+	}
+	return "reading-queues#copying-an-exchange"
+}
+
 // errorTopic returns the section of the manual that explains a source's error.
 func errorTopic(s source.Status) string {
 	switch {

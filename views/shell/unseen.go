@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/kit"
 )
@@ -13,7 +12,7 @@ import (
 func CoverageSentences(s source.Status) []string {
 	u := s.Unseen()
 	return nonEmpty(
-		CoverageWords(s),
+		s.CoverageWords(),
 		onlyIf(u.File, "A file is still being read. The rest has not been searched yet."),
 		onlyIf(u.Stream && s.Error != "", "The stream was not read to its end."),
 		onlyIf(u.Uncounted, "The queue was not read to its end."),
@@ -26,45 +25,6 @@ func CoverageSentences(s source.Status) []string {
 		changeSentence(u.Change),
 	)
 }
-
-// CoverageWords say which part of a queue was not read. They are empty if there is none.
-func CoverageWords(s source.Status) string {
-	u := s.Unseen()
-	return strings.Join(nonEmpty(
-		onlyIf(u.Stream && s.Error == "", "The stream is still being read: its newest messages were not searched."),
-		onlyIf(u.Queued > 0, queuedSentence(u)),
-		onlyIf(u.HeldElsewhere > 0, heldSentence(u.HeldElsewhere)),
-		onlyIf(u.TakenMeanwhile, "Another client took messages during the last read, or they expired. They may not have been searched."),
-		onlyIf(u.Shared && !u.Sampled, "Messages that other consumers hold were not searched."),
-		onlyIf(u.Delayed, "Messages that wait for a delayed retry were not searched."),
-		HiddenSentence(u.Hidden),
-		onlyIf(u.Unlisted, "Not every queue was searched."),
-	), " ")
-}
-
-func queuedSentence(u source.Unseen) string {
-	if u.Depth <= u.Queued || u.Sampled {
-		return kit.Plural(u.Queued, "queued message") + notSearched(u.Queued)
-	}
-
-	read := u.Depth - u.Queued
-	share := kit.Num(read) + " of " + kit.Num(u.Depth) + " messages"
-	if u.Scanning {
-		return "Scanning: " + share + "."
-	}
-	return "Only the oldest " + share + " " + plural.Verb(read, "was", "were") + " searched."
-}
-
-func heldSentence(n uint64) string {
-	return kit.Plural(n, "message") + " that another client holds unacked" + notSearched(n)
-}
-
-// HiddenSentence is empty if the queue hides no message.
-func HiddenSentence(h source.Hidden) string {
-	return onlyIf(h.Count() > 0, "The queue also keeps "+h.String()+". No client can read "+plural.Verb(h.Count(), "it", "them")+" now.")
-}
-
-func notSearched(n uint64) string { return " " + plural.Verb(n, "was", "were") + " not searched." }
 
 // LookedAt says how much of a queue is held, or "" if that is all of it or the broker was not asked.
 func LookedAt(s source.Status) string {

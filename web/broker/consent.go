@@ -46,6 +46,31 @@ func needsConsent(risk source.Risk) bool {
 	return risk == source.RiskSharedQueue || risk == source.RiskDelayedRetry
 }
 
+func isConsent(action source.PeekAction) bool {
+	return action == source.AcceptCount || action == source.AcceptUnknownLimit
+}
+
+// accepts reports whether a click covers every refusal. The limit may have become unknown since its page was rendered.
+func accepts(click source.PeekAction, checked source.Preflight) bool {
+	needed := checked.Consent()
+	return needed == source.AcceptCount || needed == click
+}
+
+// repeatedConsent answers a click for which nothing asks. The second of a double click succeeds.
+func (c *Consumer) repeatedConsent() error {
+	s := c.status.snapshot()
+	accepted := slices.ContainsFunc(s.Preflight.Findings, func(f source.Finding) bool { return f.Accepted })
+	switch {
+	case s.Preflight.Confirmable() && s.State == source.Connecting: // the check has yet to run again
+		return nil
+	case s.Preflight.Refusal != "":
+		return errors.New(s.Preflight.Refusal)
+	case !accepted:
+		return errors.New("there is nothing to accept")
+	}
+	return nil
+}
+
 // prompt reports whether the user has consented to all that the latest preflight check has refused.
 func (c *Consumer) prompt(ctx context.Context) bool {
 	p := c.cfg.Prompt

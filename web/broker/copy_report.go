@@ -94,6 +94,7 @@ func (k *copier) report() {
 
 func (k *copier) reportQueue(r *copyReport) {
 	r.Queue = k.cfg.Queue
+	r.Unlisted = k.managed.Err != nil
 	r.private = k.s.queue
 	r.exchanges = k.wanted().Exchanges()
 	r.boundAt = k.boundAt

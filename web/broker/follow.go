@@ -41,7 +41,7 @@ type follower struct {
 	active       bool          // the queue is followed, and not held
 	requeued     chan struct{} // closed when the current pass has ended; nil if there is none
 	refusal      *Error        // why the queue itself is not read
-	accepted     bool          // AcceptCount has come
+	accepted     []source.Risk // by a click, until the next check
 	hurried      bool
 	first        uint64 // Status.FirstArrival
 	logged       []string
@@ -233,11 +233,20 @@ func (f *follower) refuse(e *Error) {
 	f.refusal = e
 }
 
-// needsConsent reports whether a click can lift the refusal. The Refresh button names that cost too.
-func (f *follower) needsConsent() bool {
+// takeConsent reports whether a click lifts the refusal, and then leaves its risks to the next check.
+func (f *follower) takeConsent(click source.PeekAction) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.refusal != nil && f.c.mayAsk()
+	checked := f.c.status.snapshot().Preflight
+	if f.refusal == nil || !f.c.mayAsk() || !accepts(click, checked) {
+		return false
+	}
+
+	f.accepted = []source.Risk{source.RiskRedeliveryCount}
+	if checked.Consent() == source.AcceptUnknownLimit {
+		f.accepted = append(f.accepted, source.RiskUnknownLimit)
+	}
+	return true
 }
 
 // runCopy is Run for an explicit copy, which needs no permission on the queue until somebody asks for a sample.
@@ -271,15 +280,13 @@ func (f *follower) request(action source.PeekAction) (taken bool, err error) {
 	}
 	defer notify(f.wake)
 
+	namesCost := isConsent(action) || (action == source.Refresh && s.Refreshable())
 	switch {
 	case action == source.StopScan, action == source.ScanAll && s.Scan.Running:
 		return false, nil
 	case action == source.AcceptCopy && offer.CopyQuestion != "":
 		f.acceptCopy()
-	case action == source.AcceptCount && f.needsConsent(), action == source.Refresh && s.Refreshable() && f.needsConsent():
-		f.mu.Lock()
-		f.accepted = true
-		f.mu.Unlock()
+	case namesCost && f.takeConsent(action):
 		if s.Sampling == nil {
 			f.step(reading.Request(source.ReadBacklog))
 		}
@@ -294,7 +301,9 @@ func (f *follower) request(action source.PeekAction) (taken bool, err error) {
 	case action == source.TakeSample && s.Scan.SampleOffered, action == source.ReadBacklog && offer.ReadOffered,
 		action == source.ShowNow, action == source.StopSampling, action == source.MarkUnused, action == source.Release:
 		f.step(reading.Request(action))
-	case action == source.AcceptCopy, action == source.AcceptCount:
+	case isConsent(action):
+		return true, f.c.repeatedConsent()
+	case action == source.AcceptCopy:
 		return true, errors.New("there is nothing to accept")
 	case action == source.Refresh && s.Preflight.Refusal != "":
 		return true, errors.New(s.Preflight.Refusal)

@@ -114,7 +114,7 @@ func TestNodeDefaultAsksBeforeItCopiesBesideAnAlternateExchange(t *testing.T) {
 	w := c.newWorld(t, "q", wiring{Exchange: "direct", Queue: "classic", Alternate: true, Prefetch: 1})
 	r := run(t, followingWithConsent(Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL()}))
 	until(t, "it samples", r.samples)
-	if question := r.Status().Sampling.CopyQuestion; !strings.Contains(question, "alternate exchange") {
+	if question := r.Status().Following.CopyQuestion; !strings.Contains(question, "alternate exchange") {
 		t.Errorf("question: %q", question)
 	}
 

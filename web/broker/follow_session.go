@@ -215,9 +215,9 @@ func (l *followSession) check() {
 
 	f := l.f
 	f.mu.Lock()
-	if f.accepted {
-		f.accepted = false
-		l.c.accept(source.RiskRedeliveryCount)
+	if f.accepted != nil {
+		l.c.accept(f.accepted...)
+		f.accepted = nil
 	}
 	if l.refusal = l.denial; l.refusal == nil {
 		l.refusal = l.c.check(&l.facts)

@@ -25,12 +25,15 @@ func (f *follower) status() source.Status {
 	s := f.c.status.snapshot()
 	s.Adaptive = f.adaptive()
 	askable := f.refusal != nil && f.c.cfg.Asks && !f.c.cfg.ExitOnError && s.Preflight.Confirmable()
-	asking := askable && !f.accepted && !v.Standby && ((v.Unread > 0 && !v.JustArrived) || v.Sampling != nil || (v.Uncountable && !v.Shared))
+	asking, asksAhead := false, false
+	if askable && f.accepted == nil && !v.Standby {
+		asking, asksAhead = f.asks(v, s.Preflight)
+	}
 
 	var private source.Status
 	if f.arrivals != nil {
 		private = f.arrivals.Status()
-		s = f.withArrivals(s, private, v, asking)
+		s = f.withArrivals(s, private, v, asking || asksAhead)
 	}
 	if f.style == reading.CopyOnly {
 		s.Mode = source.Copy
@@ -50,6 +53,7 @@ func (f *follower) status() source.Status {
 	s.Sampling = v.Sampling
 	readable := s.State.Ready() && !v.Suspended && (f.refusal == nil || askable || f.style == reading.CopyOnly)
 	s.Scan = source.Scan{Asking: asking && readable, SampleOffered: readable && v.Shared && !v.SamplePending && !v.Standby}
+	s.Following.AsksAhead = asksAhead && readable
 	if f.style != reading.CopyOnly {
 		f.describeQueue(&s, v)
 	}
@@ -64,6 +68,16 @@ func (f *follower) status() source.Status {
 	s.Notes = slices.Concat(notes, s.Notes)
 	addUnseenNotes(&s, v.Causes)
 	return s
+}
+
+// asks says whether messages wait for consent to a read, or only the next ones would. It needs mu.
+//
+// An unknown delivery limit always makes the source wait, because nothing is then copied either.
+func (f *follower) asks(v reading.View, checked source.Preflight) (now, ahead bool) {
+	now = (v.Unread > 0 && !v.JustArrived) || v.Sampling != nil || (v.Uncountable && !v.Shared)
+	onlyWay := f.adaptive() && !v.Worker && v.Consumers == 0 && f.arrivalState().Bindings == 0
+	now = now || (onlyWay && !v.Shared && checked.Consent() == source.AcceptUnknownLimit)
+	return now, onlyWay && !now
 }
 
 func (f *follower) withArrivals(queue, private source.Status, v reading.View, asking bool) source.Status {
@@ -120,7 +134,8 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 	}
 
 	offer := s.Following
-	offer.Reading = v.Reading || f.accepted
+	offer.Reading = v.Reading || f.accepted != nil
+	offer.NoRepeat = v.NoRepeat
 	offer.Waiting = v.Waiting
 	offer.ReadOffered = f.refusal == nil && !v.Suspended && !v.Standby
 	offer.ReadCost = "The messages are requeued at once. Workers then get them marked as redelivered, " +
@@ -162,7 +177,7 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 	uncopied := !v.Worked && f.adaptive() && (s.Copying == nil || s.Copying.Bindings == 0)
 	switch {
 	case f.refusal != nil && !askable && (wanted || f.refusal.Kind == KindLocked || f.style == reading.CopyOnly):
-		notes = append(notes, "The messages in the queue are not read: "+sentence(f.refusal.Msg))
+		s.AddNote(source.NoteUnread, "The messages in the queue are not read: "+sentence(f.refusal.Msg))
 	case v.Standby && wanted:
 		s.AddNote(source.NoteUnread, "The ready messages cannot be read while a worker is subscribed, "+
 			"because the queue serves one consumer at a time (x-single-active-consumer).")
@@ -240,7 +255,7 @@ func (f *follower) logNotes() {
 	for _, note := range s.Notes {
 		words := strings.Join(strings.FieldsFunc(note, func(r rune) bool { return r < 'A' }), " ")
 		if !slices.Contains(f.logged, words) && !slices.Contains(loggedElsewhere, note) {
-			f.c.cfg.Logger.Warn(note, "queue", f.c.cfg.Queue)
+			f.c.status.log.Warn(note, "queue", f.c.cfg.Queue)
 			f.logged = append(f.logged, words)
 		}
 	}
@@ -257,13 +272,13 @@ func (f *follower) logWait() {
 	cfg := &f.c.cfg
 	left := "Its waiting messages are left unread"
 	if cfg.Asks {
-		left += " until somebody presses Show them"
+		left += " until somebody presses Show messages"
 	}
 	remedy := cfg.Remedies.forRisk(source.RiskSharedQueue)
 	if remedy != "" {
 		left += "; to read them unasked, " + remedy
 	}
-	cfg.Logger.Warn(preflight.InUseText(cfg.Queue, v.InUse, v.FirstMarked)+" "+left+".", "queue", cfg.Queue)
+	f.c.status.log.Warn(preflight.InUseText(cfg.Queue, v.InUse, v.FirstMarked)+" "+left+".", "queue", cfg.Queue)
 }
 
 // sentence adds a full stop where there is none.

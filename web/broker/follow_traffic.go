@@ -13,9 +13,6 @@ import (
 func (f *follower) describeTraffic(s *source.Status, private source.Status, v reading.View) {
 	bound := f.arrivals.status.boundCopy()
 	s.Following.CopyQuestion = bound.question
-	if s.Sampling != nil {
-		s.Sampling.CopyQuestion = bound.question
-	}
 	if s.Copying != nil {
 		s.Copying.Missed = unsigned(v.Missed)
 		if v.Unverified == "" && s.Copying.Tracing { // traces have shown what those bindings route

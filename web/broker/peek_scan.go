@@ -156,9 +156,9 @@ func (c *Consumer) Peek(action source.PeekAction) error {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
 	switch {
-	case action == source.AcceptCount:
-		if !c.status.takeQuestion() {
-			return errors.New("there is nothing to accept")
+	case isConsent(action):
+		if !c.status.takeQuestion(action) {
+			return c.repeatedConsent()
 		}
 		c.reread <- struct{}{}
 	case action == source.ScanAll && (offer.Offered || offer.Running):

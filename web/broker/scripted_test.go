@@ -490,10 +490,10 @@ func TestStreamReadsOnBehindWhatCannotBeDelivered(t *testing.T) {
 				time.Sleep(2 * time.Minute)
 				synctest.Wait()
 				st := c.Status()
-				if st.Stored != 15 || st.Undeliverable != 2 || st.UndeliverableAt != 12 ||
+				if st.Stored != 15 || st.Undeliverable != 2 || !strings.Contains(strings.Join(st.Notes, " "), "the last at offset 12:") ||
 					st.State != source.Consuming || st.Error != "" {
-					t.Errorf("%d stored, %d left out, the last at %d, %s: %s",
-						st.Stored, st.Undeliverable, st.UndeliverableAt, st.State, st.Error)
+					t.Errorf("%d stored, %d left out, notes %q, %s: %s",
+						st.Stored, st.Undeliverable, st.Notes, st.State, st.Error)
 				}
 				if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "2 messages of this stream were skipped") {
 					t.Errorf("notes: %q", st.Notes)

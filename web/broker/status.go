@@ -20,7 +20,7 @@ import (
 // tracker keeps the slow part of the status and logs its changes.
 type tracker struct {
 	c   *Consumer
-	log *slog.Logger
+	log *slog.Logger // for what the status says too
 
 	mu       sync.Mutex
 	s        source.Status
@@ -38,6 +38,8 @@ type tracker struct {
 	offer     *source.CopyOffer // see describeOffer
 	missingAt time.Time         // since when every attempt has found no queue or exchange; zero after another failure
 
+	undeliverableAt int64 // the offset of the last message that Status.Undeliverable counts
+
 	releaseNote   release
 	elsewhereNote string
 	reached       uint64 // how many messages peek held when it last requeued
@@ -53,7 +55,7 @@ type tracker struct {
 }
 
 func newTracker(c *Consumer) *tracker {
-	t := &tracker{c: c, log: c.cfg.Logger, s: source.Status{
+	t := &tracker{c: c, log: statusLog(c.cfg.Logger), s: source.Status{
 		State: source.Idle, Since: c.now(), Mode: c.cfg.Mode, URL: c.dialer.String(), VHost: c.dialer.VHost(),
 		Name: c.cfg.Queue, Queue: c.cfg.Queue, Window: uint64(c.cfg.Window),
 		StreamFilters: c.cfg.StreamFilters, Behind: c.cfg.Mode == source.Stream && c.offset.word != "next",
@@ -106,7 +108,7 @@ func (t *tracker) undrained() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.s.Undrained {
-		t.log.Warn("acknowledged messages stay in the queue: its consumers are non-destructive", "queue", t.s.Queue)
+		t.c.cfg.Logger.Warn("acknowledged messages stay in the queue: its consumers are non-destructive", "queue", t.s.Queue)
 	}
 	t.s.Undrained = true
 }
@@ -271,7 +273,8 @@ func (t *tracker) caughtUp() {
 func (t *tracker) leftOut(n uint64, offset int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.s.Undeliverable, t.s.UndeliverableAt = n, offset
+	t.s.Undeliverable = n
+	t.undeliverableAt = offset
 }
 
 // counted notes how often a message was given back before.
@@ -328,14 +331,16 @@ func (t *tracker) asking() {
 }
 
 // takeQuestion reports whether peek waits for that, and lets only one caller answer.
-func (t *tracker) takeQuestion() bool {
+func (t *tracker) takeQuestion(answer source.PeekAction) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	was := t.s.Scan.Asking
-	if t.s.Scan.Asking = false; was {
-		t.enter(source.Connecting)
+	if !t.s.Scan.Asking || !accepts(answer, t.s.Preflight) {
+		return false
 	}
-	return was
+
+	t.s.Scan.Asking = false
+	t.enter(source.Connecting)
+	return true
 }
 
 // takeRelease reports whether peek waits to be asked, and lets only one caller ask.
@@ -355,7 +360,7 @@ func (t *tracker) blocked(active bool, reason string) {
 	switch {
 	case active:
 		t.enter(source.Blocked)
-		t.log.Warn("the broker has blocked the connection", "reason", reason)
+		t.c.cfg.Logger.Warn("the broker has blocked the connection", "reason", reason)
 	case t.s.State == source.Blocked:
 		t.enter(source.Consuming)
 		t.log.Info("the broker has unblocked the connection")
@@ -454,7 +459,7 @@ func (t *tracker) managementFailed(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.s.Management != sentence && sentence != "" {
-		t.log.WarnContext(managementLogContext(err), sentence)
+		t.log.Warn(sentence)
 	}
 	t.s.Management = sentence
 	t.managementDown = err != nil && !management.IsRefusal(err)
@@ -502,7 +507,7 @@ func (t *tracker) snapshot() source.Status {
 	if s.Undeliverable > 0 {
 		s.Notes = append(s.Notes, fmt.Sprintf("%s of this stream %s skipped, the last at offset %d: the broker fails "+
 			"while it delivers such a message, and its log says why.",
-			plural.Of(s.Undeliverable, "message"), plural.Verb(s.Undeliverable, "was", "were"), s.UndeliverableAt))
+			plural.Of(s.Undeliverable, "message"), plural.Verb(s.Undeliverable, "was", "were"), t.undeliverableAt))
 	}
 	if t.troubled && s.State == source.Consuming && t.c.counts.stored.Load() > t.stored {
 		s.Error, s.Kind, s.Attempts = "", "", 0

@@ -57,6 +57,10 @@ func (c *FailureCheck) None(v View) bool {
 // hasUnreadBacklog reports whether failures may wait among messages that were not read. Of a queue in use, only
 // those count that the user can still have read.
 func hasUnreadBacklog(s source.Status) bool {
+	if s.Kept.Messages > 0 { // or each arrival would make a tab come and go
+		s = s.Steady()
+	}
+
 	switch {
 	case s.Rereading():
 		return false

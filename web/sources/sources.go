@@ -247,7 +247,7 @@ func (s *Set) Peek(name string, action source.PeekAction) error {
 		return s.refresh(name)
 	}
 	// These can mark a worker's messages or change routing, and the page names that cost for one source at a time.
-	costs := slices.Contains([]source.PeekAction{source.ReadBacklog, source.MarkUnused, source.AcceptCopy}, action)
+	costs := slices.Contains([]source.PeekAction{source.ReadBacklog, source.MarkUnused, source.AcceptCopy, source.AcceptUnknownLimit}, action)
 	if costs && name == "" && len(s.Names()) > 1 {
 		return errors.New("choose one source")
 	}

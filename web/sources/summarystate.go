@@ -73,6 +73,13 @@ func questionOf(all []Named) (findings []source.Finding) {
 		if !one.Scan.Asking {
 			continue
 		}
+		if one.Preflight.Consent() == source.AcceptUnknownLimit {
+			findings = append(findings, source.Finding{
+				Risk: source.RiskUnknownLimit, Verdict: source.Refuse,
+				Text: "The delivery limit of " + one.shown() + " is unknown, so only its own page offers to read it.",
+			})
+			continue
+		}
 		others := slices.DeleteFunc(one.Preflight.Refused(), func(f source.Finding) bool { return f.Risk == source.RiskRedeliveryCount })
 		findings = append(findings, others...)
 		if len(others) > 0 {

@@ -152,7 +152,10 @@ func newSourceStatus(s sources.Named) sourceStatus {
 		result.Copying = &copying{nullIfEmpty(c.Queue), c.Bindings, c.Skipped, c.Overflowed, c.Missed, c.Tracing}
 	}
 	if sample := s.Sampling; sample != nil {
-		result.Sampling = &sampling{instant(sample.Last), sample.Repeats, nullIfEmpty(sample.CopyQuestion)}
+		result.Sampling = &sampling{instant(sample.Last), sample.Repeats, nil}
+		if result.Following != nil {
+			result.Sampling.CopyQuestion = result.Following.CopyQuestion
+		}
 	}
 	if p := s.Preflight; p.Verdict != "" {
 		result.Preflight = &preflight{string(p.Verdict), convert(p.Findings, func(f source.Finding) finding {

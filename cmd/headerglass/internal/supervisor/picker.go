@@ -116,6 +116,9 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 	cfg.Queue = l.Queue
 	cfg.Asks = true // the dialog does not ask about the backlog of a queue in use, so the source's own page does
 	cfg.AcceptRedeliveryCount = cfg.AcceptRedeliveryCount || l.AcceptCount
+	if l.AcceptUnknownLimit {
+		cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskUnknownLimit)
+	}
 	switch {
 	case l.AllTraffic:
 		cfg.Mode = source.Copy

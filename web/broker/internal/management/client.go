@@ -88,23 +88,11 @@ func (m *Client) Get(ctx context.Context, query url.Values, answer any, missing 
 	return err
 }
 
-// requestError marks an error for [IsRequestFailure].
-type requestError struct{ error }
-
-func (e requestError) Unwrap() error { return e.error }
-
-// IsRequestFailure reports whether err says that the API has failed one request: it was not reached, has refused, or
-// has not given what was asked for. An error that blames a proxy or our own settings is none.
-func IsRequestFailure(err error) bool {
-	_, failed := errors.AsType[requestError](err)
-	return failed || IsRefusal(err)
-}
-
 func (m *Client) decode(resp response, answer any, missing string) error {
 	switch resp.status {
 	case http.StatusOK:
 		if json.Unmarshal(resp.body, answer) != nil {
-			return requestError{fmt.Errorf("the management API at %s did not answer with JSON", m.base.Host)}
+			return fmt.Errorf("the management API at %s did not answer with JSON", m.base.Host)
 		}
 		return nil
 	case http.StatusUnauthorized, http.StatusForbidden:
@@ -112,7 +100,7 @@ func (m *Client) decode(resp response, answer any, missing string) error {
 	case http.StatusNotFound:
 		return m.explainNotFound(resp, missing)
 	}
-	return requestError{fmt.Errorf("the management API at %s answered %s", m.base.Host, describeStatus(resp.status))}
+	return fmt.Errorf("the management API at %s answered %s", m.base.Host, describeStatus(resp.status))
 }
 
 // describeStatus does not quote the server, whose words may repeat the login.
@@ -187,7 +175,7 @@ func (m *Client) send(req *http.Request) (response, error) {
 }
 
 func (m *Client) unreachable(err error) error {
-	return requestError{fmt.Errorf("the management API at %s cannot be reached: %s", m.base.Host, m.Dialer.ExplainRequest(m.base, err))}
+	return fmt.Errorf("the management API at %s cannot be reached: %s", m.base.Host, m.Dialer.ExplainRequest(m.base, err))
 }
 
 // Object is a JSON object; RabbitMQ writes some empty ones as [].

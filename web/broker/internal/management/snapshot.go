@@ -60,7 +60,7 @@ func (s *Snapshot) Facts(subject Subject) Facts {
 	}
 	// A proxy that changes the path gets RabbitMQ's own 404, but for everything.
 	if missing, is := errors.AsType[NotListedError](facts.Err); is && s.policies == nil {
-		facts.Err = requestError{StrayNotFoundError(missing)}
+		facts.Err = StrayNotFoundError(missing)
 	}
 	if err := cmp.Or(s.err, facts.Err); err != nil {
 		return Facts{Err: err}

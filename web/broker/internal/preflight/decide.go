@@ -37,13 +37,16 @@ func Decide(f *Facts, accepted []source.Risk, remedyFor func(source.Risk) string
 			result.Verdict = source.Warn
 		}
 	}
+
+	var remedies []string
 	if f.Queue.Type == "quorum" && slices.ContainsFunc(result.Findings, refusedForLimit) {
-		reasons = append(reasons, liftLimit)
+		remedies = append(remedies, liftLimit)
 	}
 	if len(steps) > 0 {
-		reasons = append(reasons, fmt.Sprintf("To continue, %s.", strings.Join(steps, ", and ")))
+		remedies = append(remedies, fmt.Sprintf("To continue, %s.", strings.Join(steps, ", and ")))
 	}
-	result.Refusal = strings.Join(reasons, " ")
+	result.Remedy = strings.Join(remedies, " ")
+	result.Refusal = strings.Join(append(reasons, remedies...), " ")
 	return result
 }
 

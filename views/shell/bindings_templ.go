@@ -2,23 +2,20 @@
 
 // templ: version: v0.3.1118
 
-package listing
+package shell
 
 //lint:file-ignore SA4006 This context is only used if a nested component is present.
 
 import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
-import (
-	"github.com/headerglass/headerglass/views/kit"
-	"github.com/headerglass/headerglass/views/shell"
-)
+import "github.com/headerglass/headerglass/views/kit"
 
 // mostBindings is how many the page of an empty queue lists.
 const mostBindings = 50
 
 // bindings says where the messages of an empty queue would come from.
-func bindings(p *Page) templ.Component {
+func bindings(p *Frame) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -51,7 +48,7 @@ func bindings(p *Page) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = shell.ExchangeOpener(&p.Frame, p.Broker.VHost, b.Exchange, false).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = ExchangeOpener(p, p.Broker.VHost, b.Exchange, false).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -95,7 +92,7 @@ func bindings(p *Page) templ.Component {
 				var templ_7745c5c3_Var2 string
 				templ_7745c5c3_Var2, templ_7745c5c3_Err = templ.JoinStringErrs(kit.Plural(len(all)-mostBindings, "more binding"))
 				if templ_7745c5c3_Err != nil {
-					return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/listing/bindings.templ`, Line: 39, Col: 74}
+					return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/bindings.templ`, Line: 36, Col: 74}
 				}
 				_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var2))
 				if templ_7745c5c3_Err != nil {
