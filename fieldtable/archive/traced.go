@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -15,6 +14,13 @@ import (
 // original, and its properties and headers as a nested table. The archive stores that wrapper byte for
 // byte, and rebuilds the original when it is read.
 const TraceExchange = "amq.rabbitmq.trace"
+
+// TraceConsumerTag is the consumer tag of a message that was unwrapped from RabbitMQ's firehose. Its timestamp
+// property has only the low 32 bits. As a consumer tag, the mark survives an export.
+const TraceConsumerTag = "headerglass trace"
+
+// IsTraceTag reports whether a message with this consumer tag was unwrapped from the firehose.
+func IsTraceTag(consumerTag []byte) bool { return string(consumerTag) == TraceConsumerTag }
 
 // LoggedMark is the field among a wrapper's nested properties that says that the wrapper was rebuilt from a line of
 // the tracing plugin's log. Exports store it.
@@ -64,7 +70,7 @@ func (m Message) Unwrapped() Message {
 // only the low 32 bits, so seconds survive, but milliseconds become any second from 1970 to 2106. Nothing records
 // which it was. The value therefore counts as seconds only if that is shortly before the trace was received.
 func (m *Message) TimestampCut() bool {
-	if m.rec == nil || (!m.unwrapped && !source.Traced(m.ConsumerTag())) {
+	if m.rec == nil || (!m.unwrapped && !IsTraceTag(m.ConsumerTag())) {
 		return false
 	}
 	encoded, _, removed := m.Property(wire.FlagOf("timestamp"))

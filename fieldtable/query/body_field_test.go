@@ -15,7 +15,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -265,7 +264,7 @@ func TestTracedMessages_NoTimeFromCutTimestamp(t *testing.T) {
 			})}),
 		}
 		followed, _ := new(archive.Unwrapper).Delivery(&wrapper)
-		followed.ConsumerTag = []byte(source.TraceConsumerTag)
+		followed.ConsumerTag = []byte(archive.TraceConsumerTag)
 
 		for _, d := range []*wire.Delivery{&wrapper, &followed} {
 			a := archive.New(archive.Config{})

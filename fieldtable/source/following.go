@@ -1,9 +1,6 @@
 package source
 
-import (
-	"bytes"
-	"time"
-)
+import "time"
 
 // PassEnd says why a pass has ended.
 type PassEnd string
@@ -101,10 +98,3 @@ const (
 	MarkUnused   PeekAction = "unused"        // forget the signs of use so far
 	StopSampling PeekAction = "stop-sampling" // until the next TakeSample
 )
-
-// TraceConsumerTag is the consumer tag of a message that was unwrapped from RabbitMQ's firehose. Its timestamp
-// property has only the low 32 bits. As a consumer tag, the mark survives an export.
-const TraceConsumerTag = "headerglass trace"
-
-// Traced reports whether a message with this consumer tag was unwrapped from the firehose.
-func Traced(consumerTag []byte) bool { return bytes.Equal(consumerTag, []byte(TraceConsumerTag)) }

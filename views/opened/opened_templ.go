@@ -10,7 +10,7 @@ import "github.com/a-h/templ"
 import templruntime "github.com/a-h/templ/runtime"
 
 import (
-	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/views/kit"
 )
@@ -189,7 +189,7 @@ func Panel(in *Opened) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if source.Traced(in.Message.ConsumerTag) {
+		if archive.IsTraceTag(in.Message.ConsumerTag) {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 15, "<p class=\"none\" id=\"traced\">Traced: rebuilt from the broker's record of a delivery. Its timestamp property keeps only 32 bits, and rare header encodings can differ. <a class=\"manual-link\" href=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

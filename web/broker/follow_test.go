@@ -52,7 +52,7 @@ func TestNodeCompatTracedMessagesAreThoseThatTheWorkerGot(t *testing.T) {
 		must(t, err)
 		sameHeader := bytes.Equal(got.Header().Payload(), want.Header().Payload()) || string(got.Body()) == "cut"
 		sameAddress := bytes.Equal(got.Exchange(), want.Exchange()) && bytes.Equal(got.RoutingKey(), want.RoutingKey())
-		if !sameHeader || !sameAddress || !source.Traced(got.ConsumerTag()) || want.Redelivered() {
+		if !sameHeader || !sameAddress || !archive.IsTraceTag(got.ConsumerTag()) || want.Redelivered() {
 			t.Errorf("message %d: got %q by %q, want %q", got.Seq(), got.Header().Payload(), got.ConsumerTag(), want.Header().Payload())
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/stamps"
@@ -128,7 +129,7 @@ func newSink(c *Consumer) *sink {
 		s.store = &traceDeduplicator{skippingStore: kept}
 	}
 	if c.cfg.copiesQueue() {
-		s.traces = &traceUnwrapper{key: traceKey(c.cfg.Queue), tag: []byte(source.TraceConsumerTag)}
+		s.traces = &traceUnwrapper{key: traceKey(c.cfg.Queue), tag: []byte(archive.TraceConsumerTag)}
 		s.countsFirst = true
 	}
 	if c.follower != nil || c.cfg.sharesWith != nil {

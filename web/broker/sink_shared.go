@@ -9,6 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
@@ -21,7 +22,7 @@ func routeOf(d *wire.Delivery) reading.Route {
 	switch {
 	case source.Copied(d.ConsumerTag):
 		return reading.ByCopy
-	case source.Traced(d.ConsumerTag):
+	case archive.IsTraceTag(d.ConsumerTag):
 		return reading.ByTrace
 	}
 	return reading.ByPass

@@ -119,7 +119,7 @@ func deliver(w *archive.Writer, keys string, at time.Time) {
 		key, again := strings.CutSuffix(key, "'")
 		var tag string
 		if way, rest, ok := strings.Cut(key, ":"); ok {
-			tag = map[string]string{"copy": source.CopyConsumerTag, "trace": source.TraceConsumerTag}[way]
+			tag = map[string]string{"copy": source.CopyConsumerTag, "trace": archive.TraceConsumerTag}[way]
 			key = rest
 		}
 		var properties []wire.Property

@@ -51,7 +51,7 @@ func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
 	d := &k.dedup
 	mode := modeOf(m, status)
 	stays := mode == source.Peek || mode == source.Stream || mode == source.Replay
-	if mode == source.Copy || (mode == source.Peek && source.Traced(m.ConsumerTag())) {
+	if mode == source.Copy || (mode == source.Peek && archive.IsTraceTag(m.ConsumerTag())) {
 		// If workers keep up, it is gone, and its fingerprint could only hide a later twin.
 		stays = status.Adaptive && (status.Consumers == 0 || status.Ready > 0)
 	}

@@ -58,7 +58,7 @@ func TestTheBacklogOfAFollowedQueueIsOldWheneverItIsRead(t *testing.T) {
 		report(source.Following{InUse: "it has a consumer"}, 0)
 		expect("after a part of the backlog", "[early] 1")
 
-		q.failAs(source.TraceConsumerTag, "middle")
+		q.failAs(archive.TraceConsumerTag, "middle")
 		q.failAs(source.CopyConsumerTag, "middle")
 		q.failAs(source.CopyConsumerTag, "history")
 		q.failAs(source.CopyConsumerTag, "copied")
@@ -72,7 +72,7 @@ func TestTheBacklogOfAFollowedQueueIsOldWheneverItIsRead(t *testing.T) {
 
 		q.fail("tail", 1)
 		q.fail("reread", 2)
-		q.failAs(source.TraceConsumerTag, "traced")
+		q.failAs(archive.TraceConsumerTag, "traced")
 		expect("arrivals", "[reread] 2", "[traced] 1")
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/sources"
@@ -28,7 +29,7 @@ func onlyCopied(s source.Status) bool { return s.CopiesQueue() && s.GivenBack ==
 // These therefore count only after a whole pass, which marks those that have left. Beside a consumer it cannot, so there
 // the plan may find fewer messages than were chosen, or an identical one.
 func lastSeenInQueue(s source.Status) string {
-	delivered := "$consumer_tag = " + query.Text(source.TraceConsumerTag)
+	delivered := "$consumer_tag = " + query.Text(archive.TraceConsumerTag)
 	switch {
 	case s.CopiesQueue() || s.OnlySamples() || s.Consumers > 0:
 		delivered += " OR $consumer_tag LIKE " + query.Text(source.CopyConsumerTag+"%")

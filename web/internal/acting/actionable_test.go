@@ -16,7 +16,7 @@ func TestOnlyMessagesLastSeenInTheQueueCanBeChosen(t *testing.T) {
 	stored := archive.New(archive.Config{})
 	writer := stored.Writer()
 	for _, received := range []time.Time{passAt.Add(-time.Millisecond), passAt.Add(time.Millisecond)} {
-		for _, tag := range []string{"", source.CopyConsumerTag + " 1", source.TraceConsumerTag} {
+		for _, tag := range []string{"", source.CopyConsumerTag + " 1", archive.TraceConsumerTag} {
 			writer.Begin(&wire.Delivery{ConsumerTag: []byte(tag), Header: wire.AppendContentHeaderPayload(nil, 0)}, received)
 			writer.Commit()
 		}

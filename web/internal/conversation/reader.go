@@ -132,7 +132,7 @@ func (r *reader) appearances(stored []archive.Message) []appearance {
 // isLive reports whether a message was received as it was published, and has not waited in a queue to be read.
 func isLive(m archive.Message, s *source.Status) bool {
 	switch tag := m.ConsumerTag(); {
-	case source.Copied(tag), source.Traced(tag), s.AllTraffic != nil, s.Relay != nil, m.Method() == wire.Publish:
+	case source.Copied(tag), archive.IsTraceTag(tag), s.AllTraffic != nil, s.Relay != nil, m.Method() == wire.Publish:
 		return true
 	case s.Following != nil: // what its copy has not brought was read from the queue, some time later
 		return false
