@@ -82,6 +82,7 @@ func relayOfferFor(t *testing.T, cfg broker.Config) (offer *source.RelayOffer) {
 	t.Helper()
 	flags := explorerFlags{}
 	flags.Memory = 16 << 20
+	flags.Dialect = "rabbitmq"
 	sup, err := flags.supervisor(stdio{err: io.Discard, env: testEnv("GOMEMLIMIT=off")}, slog.New(slog.DiscardHandler), "")
 	noError(t, err)
 	defer sup.Close()

@@ -1,9 +1,11 @@
 package broker
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 // A copied binding keeps every Bypass away until the statistics have counted a miss.
@@ -22,4 +24,14 @@ func TestNodeCompatTracingIsOfferedBeforeAnyMiss(t *testing.T) {
 
 	c.traceOn(t)
 	r.untilStatus(t, "the offer has gone", func(s source.Status) bool { return s.TraceOffer() == nil })
+}
+
+func TestTracingIsNotOfferedWhereItBreaksReplies(t *testing.T) {
+	t.Parallel()
+	for _, version := range []string{"3.13.0", "3.13.4"} {
+		offer := new(follower).tracingOffer(&source.Status{Version: version}, copyReport{private: "copy"}, reading.View{Worker: true})
+		if offer.Obstacle == "" || !reflect.DeepEqual(*offer, source.TraceOffer{Obstacle: offer.Obstacle}) {
+			t.Errorf("%s: got %+v, want only an obstacle", version, offer)
+		}
+	}
 }
