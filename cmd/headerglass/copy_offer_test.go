@@ -57,13 +57,28 @@ func TestNodeOneClickOpensTheExchangeWithTheQueuesName(t *testing.T) {
 	}
 }
 
+func TestNodeAnExchangeIsOpenedByItsNameWithoutTheAPI(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.exchange("logs", amqp.ExchangeFanout)
+	w, end := a.follow("--amqp", a.url, "--management", "off", "--pick")
+	defer end()
+	wantSaid(t, string(get(t, w.site+"/queues", http.StatusOK)), `name="do" value="exchange"`, `<input name="exchange"`)
+
+	w.post("/queues", url.Values{"do": {"exchange"}, "exchange": {"logs"}}, nil)
+	sourcesWhen(t, w.site, "it asks", func(s checkedSource) bool { return s.State == "awaiting consent" })
+	w.post("/queues", url.Values{"do": {"copy-all"}, "source": {""}, "accept": {"alternate-exchange", "mandatory"}}, nil)
+	a.put("logs", "", 0, 1)
+	sourcesWhen(t, w.site, "the next message is stored", func(s checkedSource) bool { return s.Stored == 1 })
+}
+
 func TestNodeACommandNamesTheExchangeWithTheQueuesName(t *testing.T) {
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.exchange("logs", amqp.ExchangeFanout)
 
 	for _, management := range []string{a.management, "off"} {
-		for _, command := range [][]string{{"query"}, {"export"}, {"serve", "--exit-on-error", "--listen", "127.0.0.1:0"}} {
+		for _, command := range [][]string{{"query"}, {"export", "--out", "-"}, {"serve", "--exit-on-error", "--listen", "127.0.0.1:0"}} {
 			for queue, isExchange := range map[string]bool{"logs": true, "nothing": false} {
 				code, _, errs := runCLI(t, "", append(command, "--amqp", a.url, "--management", management, "--queue", queue)...)
 				if code != 1 || !strings.Contains(errs, "does not exist") || strings.Contains(errs, "--exchange "+queue) != isExchange {

@@ -363,7 +363,8 @@ func (c *Consumer) Run(ctx context.Context) error {
 			next = c.now().Add(v.wait)
 		}
 		c.status.failed(e, next)
-		if names.await(ctx, next); ctx.Err() != nil {
+		names.await(ctx, next)
+		if ctx.Err() != nil {
 			return nil
 		}
 	}

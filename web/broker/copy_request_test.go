@@ -96,9 +96,11 @@ func copyOnOneClick(t *testing.T, c *client, cfg Config, kind string, subscribed
 
 	r := run(t, cfg)
 	offer := r.untilOffer(t)
-	wantRisks, wantKeys := []source.Risk{source.RiskMandatory}, theirs
+	wantRisks := []source.Risk{source.RiskMandatory}
+	wantKeys := theirs
 	if cfg.ManagementURL == "" {
-		wantRisks, wantKeys = []source.Risk{source.RiskAlternate, source.RiskMandatory}, nil
+		wantRisks = []source.Risk{source.RiskAlternate, source.RiskMandatory}
+		wantKeys = nil
 	}
 	if !slices.Equal(offer.Accepts(), wantRisks) || !slices.Equal(offer.Keys, wantKeys) || offer.Taken ||
 		offer.ByKey != (kind == "direct") || offer.Listed != (cfg.ManagementURL != "") {

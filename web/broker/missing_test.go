@@ -37,17 +37,21 @@ func TestAQueueWhoseNodeIsDownIsNotMissing(t *testing.T) {
 func TestNodeCompatAMissingNameIsAskedForBetweenAttempts(t *testing.T) {
 	t.Parallel()
 	withAndWithoutAPI(t, func(t *testing.T, c *client, cfg Config) {
-		const attemptsBeforeALongWait = 4
 		queue := run(t, named(cfg))
 		cfg.Exchange = "events"
 		exchange := run(t, cfg)
 
 		for _, r := range []*running{queue, exchange} {
-			s := r.untilStatus(t, "attempts have become rare", func(s source.Status) bool {
-				return s.Attempts >= attemptsBeforeALongWait && !s.NextAttempt.IsZero() && time.Until(s.NextAttempt) <= askMissingEvery
+			announced := map[int]map[time.Time]bool{} // by the attempt that they follow
+			s := r.untilStatus(t, "it asks twice between two attempts", func(s source.Status) bool {
+				if announced[s.Attempts] == nil {
+					announced[s.Attempts] = map[time.Time]bool{{}: true}
+				}
+				announced[s.Attempts][s.NextAttempt] = true
+				return len(announced[s.Attempts]) > 3
 			})
-			if !s.Missing || s.State != source.Connecting || s.CopyOffer != nil || s.Attempts != attemptsBeforeALongWait {
-				t.Fatalf("got %+v, want a source that waits and asks before its next attempt", s)
+			if !s.Missing || s.State != source.Connecting || s.CopyOffer != nil {
+				t.Fatalf("got %+v, want a source that waits", s)
 			}
 		}
 		failedDeclares := strings.Count(c.node.Log(), "no queue 'logs' in vhost '"+c.vhost+"'")
@@ -63,6 +67,23 @@ func TestNodeCompatAMissingNameIsAskedForBetweenAttempts(t *testing.T) {
 			t.Errorf("got %+v and %+v, want neither to be missing", queue.Status(), exchange.Status())
 		}
 	})
+}
+
+func TestNodeOnlyAttemptsAskAfterFiveMinutes(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	r := run(t, Config{URL: c.url(), Queue: "logs"})
+	r.untilMissing(t)
+	r.status.mu.Lock()
+	r.status.missingAt = r.status.missingAt.Add(-askMissingFor)
+	r.status.mu.Unlock()
+
+	const attempts = 4 // with time for a question between the last two
+	r.untilStatus(t, "it has tried again", func(s source.Status) bool { return s.Attempts >= attempts })
+	must(t, r.stop(t))
+	if failed := strings.Count(c.node.Log(), "no queue 'logs' in vhost '"+c.vhost+"'"); failed > r.Status().Attempts {
+		t.Errorf("the broker has logged %d errors, want one for each of %d attempts", failed, r.Status().Attempts)
+	}
 }
 
 func TestNodeCompatAnExchangeWithTheQueuesNameIsOnlyOffered(t *testing.T) {
