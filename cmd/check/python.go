@@ -78,6 +78,12 @@ func withPython(packages []string, more addition, use func(context.Context, io.W
 	}
 }
 
+// installTutorialPython installs pika and Celery where the tests of any step find them.
+func installTutorialPython(ctx context.Context, out io.Writer) error {
+	_, err := cached(programs.TutorialEnvironment(), func(dir string) error { return installPython(ctx, out, dir, programs.TutorialPackages()) })
+	return err
+}
+
 func venvTool() tool {
 	return tool{"python3-venv", []string{"python3-venv"}, "the tests with Python packages, such as DuckDB and pandas"}
 }

@@ -142,7 +142,7 @@ func timings() []figure {
 		{"BenchmarkLiveLatency/trace", "p95-ms", atMost, 200, "the same for a trace", units("page-p95-ms", "worker-p95-ms", "msgs/s")},
 		{"BenchmarkReread/statistics", "max-ms", atMost, 1000, "publish to the page for an unused queue of 1,000 that is reread", units("median-ms")},
 		{"BenchmarkReread/statistics", "broker-cores", atMost, 0.1, "broker cores meanwhile", units("broker-cores-alone")},
-		{"BenchmarkReread/no-statistics", "max-ms", atMost, 5000, "that queue without statistics, in ms", units("median-ms")},
+		{"BenchmarkReread/no-statistics", "max-ms", atMost, 1000, "that queue without statistics, in ms", units("median-ms")},
 		{"BenchmarkReread/no-statistics", "broker-cores", atMost, 0.1, "broker cores meanwhile", units("broker-cores-alone")},
 		{
 			"BenchmarkThroughput", "relay/plain", atLeast, 0.9, "relay throughput over a plain proxy",
@@ -150,6 +150,7 @@ func timings() []figure {
 		},
 		{"BenchmarkLatency", "µs-added", atMost, 50, "µs that the relay adds", units("µs-relay", "µs-direct")},
 
+		{"TestNodeFirstMessage", "median-ms", atMost, 1000, "publish to row after the first message, in the slowest set-up of the tutorials", nil},
 		{"TestSiege/memory", "page-p95-ms", atMost, 200, "page time under overload", calm},
 		{"TestSiege/memory", "ingest-share", atLeast, 0.9, "ingest rate kept under overload", nil},
 		{"TestSiege/history", "page-p95-ms", atMost, 200, "page time under overload, with a history", calm},

@@ -22,7 +22,7 @@ type tool struct {
 	need  string   // what cannot be tested without it
 }
 
-// journeyTools are all that the default tier and the gate install with apt. The gate's RabbitMQ uses the system's epmd.
+// journeyTools are all that the default tier installs with apt. The gate's RabbitMQ uses the system's epmd.
 func journeyTools() []tool {
 	return []tool{
 		{"rabbitmq-server", []string{"rabbitmq-server"}, "the tests against a real RabbitMQ node"},
@@ -76,6 +76,9 @@ func (o options) tools() []tool {
 	if o.quick {
 		return nil
 	}
+	if o.gate {
+		return append(journeyTools(), venvTool())
+	}
 	return journeyTools()
 }
 
@@ -121,11 +124,11 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		var downloadErr error
 		out = &shared{to: out}
 		downloading.Go(func() { downloadErr = o.downloadForBackground(ctx, out) })
-		if o.gate {
-			err = installRabbitMQ42(ctx, out)
+		if o.gate || o.bench || o.everyBroker() {
+			err = errors.Join(installRabbitMQ42(ctx, out), installTutorialPython(ctx, out))
 		}
 		if o.everyBroker() {
-			err = errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),
+			err = errors.Join(err, installRabbitMQ4(ctx, out), installNewest(ctx, out), installQpid(ctx, out),
 				installCondaTools(ctx, out, condaTools()...))
 		}
 		downloading.Wait()

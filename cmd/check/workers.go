@@ -6,11 +6,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // The releases of the frameworks that the step workers runs. Symfony comes from Debian.
 var (
-	pythonWorkers = []string{"celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2"}
+	pythonWorkers = append(programs.TutorialPackages(), "dramatiq==2.2.1")
 	nodeWorkers   = append([]string{"rascal@21.0.1"}, nodeClients...)
 	goWorkers     = []string{
 		"github.com/ThreeDotsLabs/watermill/message/router/middleware@v1.5.3",

@@ -56,7 +56,12 @@ func TestNavigateLeavesAPageThatNavigatesItself(t *testing.T) {
 // ends the server before the visitor has left.
 func visit(t *testing.T, site string) *newcomer {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(sharedBrowser.Tab(t), browserTimeout)
+	return visitIn(t, &sharedBrowser, site)
+}
+
+func visitIn(t *testing.T, browser *browsertest.Lazy, site string) *newcomer {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(browser.Tab(t), browserTimeout)
 	t.Cleanup(cancel)
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)

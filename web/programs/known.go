@@ -34,6 +34,8 @@ func describe(name string) program {
 	case "python3-venv":
 		const script = "import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 11))"
 		return program{[]string{"/usr/bin/python3", "python3"}, probe("lacks venv or is older than 3.11", "-c", script)}
+	case TutorialPython:
+		return tutorialPython()
 	case "ruby-amq-protocol":
 		return program{[]string{"ruby"}, probe("cannot load it", "-e", "require 'amq/protocol'")}
 	case "php-amqplib":

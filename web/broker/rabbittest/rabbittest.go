@@ -26,6 +26,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
 )
 
 // Username and Password are an administrator's on every node.
@@ -49,6 +51,8 @@ type Options struct {
 	Advanced string
 	// Plugins are enabled beside the usual ones. Spaces separate them.
 	Plugins string
+	// NoPlugins leaves out all of them, as a fresh installation does. The node then has no HTTP API.
+	NoPlugins bool
 
 	registry int    // port of the epmd that it registers with; 0: its own
 	cookie   string // that nodes of a cluster share; empty: it makes its own
@@ -60,6 +64,7 @@ type Node struct {
 
 	installation installation
 	version      string
+	noAPI        bool
 	dir          string
 	registry     int // port of the epmd that it registers with
 	portBlock
@@ -110,7 +115,7 @@ func Start(o Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{
-		installation: found, dir: dir,
+		installation: found, dir: dir, noAPI: o.NoPlugins,
 		client: &http.Client{Timeout: time.Minute, Transport: &http.Transport{DisableKeepAlives: true}},
 	}
 	if err = n.prepare(o); err == nil {
@@ -152,8 +157,6 @@ ssl_options.fail_if_no_peer_cert = false
 ssl_cert_login_from = common_name
 auth_mechanisms.1 = PLAIN
 auth_mechanisms.2 = EXTERNAL
-management.tcp.ip = 127.0.0.1
-management.tcp.port = %d
 collect_statistics_interval = 1000
 disk_free_limit.absolute = 1MB
 max_message_size = 134217728
@@ -161,12 +164,15 @@ log.console = false
 log.file = rabbit.log
 log.file.level = info
 %s
-`, n.port, n.tlsPort, n.CA.File(n.dir), certFile, keyFile, n.httpPort, o.Config)
+`, n.port, n.tlsPort, n.CA.File(n.dir), certFile, keyFile, n.managementConfig()+o.Config)
 	files := map[string]string{
 		"rabbitmq.conf": config,
 		"enabled_plugins": "[rabbitmq_management,rabbitmq_auth_mechanism_ssl,rabbitmq_jms_topic_exchange," +
 			strings.Join(append([]string{"rabbitmq_consistent_hash_exchange"}, strings.Fields(o.Plugins)...), ",") + "].\n",
 		"env.conf": "",
+	}
+	if o.NoPlugins {
+		files["enabled_plugins"] = "[].\n"
 	}
 	if o.Advanced != "" {
 		files["advanced.config"] = o.Advanced
@@ -177,6 +183,14 @@ log.file.level = info
 		}
 	}
 	return nil
+}
+
+// managementConfig is empty without the plugin, because RabbitMQ refuses a setting that it does not know.
+func (n *Node) managementConfig() string {
+	if n.noAPI {
+		return ""
+	}
+	return fmt.Sprintf("management.tcp.ip = 127.0.0.1\nmanagement.tcp.port = %d\n", n.httpPort)
 }
 
 func (n *Node) environment() []string {
@@ -213,6 +227,9 @@ func (n *Node) start() error {
 	if err := n.await(deadline, n.Serves); err != nil {
 		return err
 	}
+	if n.noAPI {
+		return n.await(deadline, n.askVersion)
+	}
 	// RabbitMQ 4.3 can answer with status 500 just after its start, so every error is retried.
 	return n.await(deadline, func() error {
 		var overview struct {
@@ -222,6 +239,17 @@ func (n *Node) start() error {
 		n.version = overview.Version
 		return err
 	})
+}
+
+// askVersion takes the version from the greeting of an AMQP connection.
+func (n *Node) askVersion() error {
+	conn, err := amqp.Dial(n.URL("/"))
+	if err != nil {
+		return err
+	}
+
+	n.version, _ = conn.Properties["version"].(string)
+	return conn.Close()
 }
 
 // Version is what the node says of itself, such as 3.10.8.
@@ -414,18 +442,30 @@ func (n *Node) VHost(tb testing.TB) string {
 // NamedVHost is VHost with a name that no other test may use meanwhile.
 func (n *Node) NamedVHost(tb testing.TB, name string) string {
 	tb.Helper()
-	n.Do(tb, http.MethodPut, "vhosts/"+name, struct{}{})
-	n.Do(tb, http.MethodPut, "permissions/"+name+"/"+Username, map[string]string{
-		"configure": ".*",
-		"write":     ".*",
-		"read":      ".*",
-	})
+	n.AddVHost(tb, name)
 	tb.Cleanup(func() {
 		if n.processes != nil {
 			_ = n.API(http.MethodDelete, "vhosts/"+name, nil, nil)
 		}
 	})
 	return name
+}
+
+// AddVHost creates a virtual host that is open to the administrator, and lasts as long as the node.
+func (n *Node) AddVHost(tb testing.TB, name string) {
+	tb.Helper()
+	if n.noAPI { // one call of rabbitmqctl in place of two, since each takes a second
+		n.Eval(tb, fmt.Sprintf(`V = <<%q>>, U = <<%q>>, All = <<".*">>, ok = rabbit_vhost:add(V, U),
+			rabbit_auth_backend_internal:set_permissions(U, V, All, All, All, U).`, name, Username))
+		return
+	}
+
+	n.Do(tb, http.MethodPut, "vhosts/"+name, struct{}{})
+	n.Do(tb, http.MethodPut, "permissions/"+name+"/"+Username, map[string]string{
+		"configure": ".*",
+		"write":     ".*",
+		"read":      ".*",
+	})
 }
 
 // Eval evaluates an Erlang expression on the node with rabbitmqctl. It takes a second or two.
