@@ -166,7 +166,8 @@ func (s Status) withConsentRight(rights Rights, step Step) Step {
 // partlyRead is what the coverage lacks, unless a step of backlog would show it.
 func (s Status) partlyRead() Situation {
 	words := s.Steady().CoverageWords()
-	if words == "" || s.asksToRead() || s.offersBacklog() || s.Mode == Drain {
+	justBegun := s.Loading() && s.Stored == 0 && !s.Scan.Running
+	if words == "" || justBegun || s.asksToRead() || s.offersBacklog() || s.Mode == Drain {
 		return Situation{}
 	}
 

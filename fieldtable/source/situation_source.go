@@ -36,9 +36,10 @@ func (s Status) nameMissing(rights Rights) Situation {
 
 	it.Heading = s.Name + " is an exchange"
 	if rights.Open { // otherwise the error names the flag
-		it.Sentence = "There is no queue of that name, and if one is declared, it opens here."
+		const noQueue = "There is no queue of that name, and if one is declared, it opens here."
+		it.Sentence = cmp.Or(keysSentence(s.CopyOffer), noQueue) // a field for keys needs its reason
 		it.Line = it.Heading + ", and no queue has that name."
-		it.Why = append([]string{keysSentence(s.CopyOffer)}, textsOf(s.CopyOffer.Findings)...)
+		it.Why = append([]string{onlyIf(s.CopyOffer.ByKey, noQueue)}, textsOf(s.CopyOffer.Findings)...)
 		it.Steps = copySteps(s.CopyOffer, rights)
 	}
 	return it

@@ -97,6 +97,9 @@ func TestSituation(t *testing.T) {
 			hello(refusedFor(RiskRedeliveryCount), func(s *Status) { s.Following.AsksAhead = true }),
 			owner, BacklogUnread, WordNotRead, "Not reading hello yet", labelOfRead, false,
 		},
+		"holding has just begun": {
+			hello(waiting, func(s *Status) { s.Following = nil }), owner, InProgress, WordReading, "Reading hello", "", false,
+		},
 		"a low limit": {
 			hello(refusedFor(RiskRedeliveryCount, RiskLowLimit), func(s *Status) {
 				s.Following = nil
@@ -190,5 +193,12 @@ func TestUncheckedRisksAreOneSentence(t *testing.T) {
 		"with which messages could be lost or diverted."
 	if it.Line != want || len(it.Why) != 3 || !slices.Equal(it.Warnings, []string{"The copy fell behind."}) {
 		t.Errorf("got %+v, want the line %q, each risk under Why, and the other warning", it, want)
+	}
+}
+
+func TestSituationSaysWhyAnExchangeNeedsKeys(t *testing.T) {
+	it := missing(&CopyOffer{ByKey: true}).Situation(Rights{Open: true})
+	if want := "has no wildcard"; !strings.Contains(it.Sentence, want) {
+		t.Errorf("got %q, want %q", it.Sentence, want)
 	}
 }
