@@ -152,6 +152,8 @@ func (c *firstMessageCase) run(t *testing.T, python string, browser *browsertest
 	}
 
 	wanted := r.publish("wanted")
+	r.user.awaitTrue("messages appear, or wait", `!!document.querySelector("#rows tr[data-seq], #situation[data-kind=wait]")`)
+	r.pictures()
 	r.awaitRow(wanted.name)
 	r.pictures()
 	r.timeLaterMessages()
