@@ -44,7 +44,7 @@ func (t *terminal) followSituations(ctx context.Context, set *sources.Set, right
 // printNews says that all is well only of a source that is alone, or was in trouble. A pattern may match hundreds.
 func (t *terminal) printNews(s source.Status, rights source.Rights, last printed, isAlone bool) printed {
 	it := s.Situation(rights)
-	if it.Kind == source.InProgress {
+	if it.Kind == source.InProgress || (it.Kind == source.PartlyRead && s.Loading()) {
 		return last
 	}
 
@@ -73,12 +73,14 @@ func (t *terminal) printNews(s source.Status, rights source.Rights, last printed
 }
 
 func situationLine(it source.Situation, hasRows bool) string {
-	sentences := []string{source.AsSentence(it.Heading)}
-	if !hasRows || it.Kind != source.AllWell {
-		sentences = append(sentences, source.AsSentence(it.Sentence))
-	}
-	if it.Kind == source.AllWell && it.Line != "" {
-		sentences = append(sentences, it.Line)
+	var sentences []string
+	switch {
+	case it.Kind == source.Failing: // an error may begin with a name, whose case must stay
+		sentences = []string{it.Heading + ": " + it.Sentence}
+	case it.Kind == source.AllWell && hasRows:
+		sentences = []string{source.AsSentence(it.Heading), it.Line}
+	default:
+		sentences = []string{source.AsSentence(it.Heading), it.Sentence}
 	}
 
 	var labels []string
@@ -92,7 +94,7 @@ func situationLine(it source.Situation, hasRows bool) string {
 	if len(labels) > 0 {
 		sentences = append(sentences, "The page offers: "+strings.Join(labels, ", ")+".")
 	}
-	return strings.Join(sentences, " ")
+	return strings.TrimSpace(strings.Join(sentences, " "))
 }
 
 func levelOf(it source.Situation) slog.Level {

@@ -19,6 +19,7 @@ const (
 	NoteUnread                            // why waiting or new messages are not read
 	NoteLeftQueue                         // a temporary queue may be left bound; the cure's shell command follows the first ": "
 	NoteLeftOut                           // repeats Copying.LeftOut
+	NoteSample                            // what Status.Sampling does to the messages
 )
 
 // AddNote appends a note of a kind. It changes nothing that s shares with its copies.

@@ -36,10 +36,11 @@ const (
 	BacklogUnread SituationKind = "backlog"  // messages are read only on request
 	BacklogDue    SituationKind = "wait"     // messages are read in a few seconds
 	PartlyRead    SituationKind = "partial"  // see Status.CoverageWords
+	Sampled       SituationKind = "sample"   // see Status.Sampling
 	WorkerTakes   SituationKind = "worker"   // a worker gets messages that no copy shows, or may
 	PartlyCopied  SituationKind = "copy"     // the copy of an exchange or of all traffic leaves messages out
 	ReadingEnded  SituationKind = "ended"    // nothing arrives without a request
-	InProgress    SituationKind = "progress" // connecting, reading or sampling
+	InProgress    SituationKind = "progress" // connecting, or reading
 	AllWell       SituationKind = "live"     // new messages appear
 )
 
@@ -139,6 +140,7 @@ func (all *Situation) add(cause Situation) {
 func (s Status) notesBeside(all Situation) []string {
 	said := map[NoteKind]bool{
 		NoteLeftOut:       true,
+		NoteSample:        true,
 		NoteBypass:        true,
 		NoteMissed:        s.Bypass() != nil || s.MissedEarlier() > 0,
 		NoteUnread:        s.offersBacklog() || s.asksToRead() || s.note(NoteUnread) == all.Sentence,

@@ -19,6 +19,7 @@ func (s Status) riskyCopy(rights Rights) Situation {
 	case left != nil && left.Asks:
 		it.Word = WordNotCopying
 		it.Sentence = left.Text
+		it.Why = []string{s.flagsOfCopy(rights)}
 	default:
 		return Situation{}
 	}
@@ -29,6 +30,11 @@ func (s Status) riskyCopy(rights Rights) Situation {
 		Cost: "If you remove a binding, the copy can for 10 seconds take messages that the broker would have rerouted or kept.",
 	})}
 	return it
+}
+
+// flagsOfCopy returns the note that names the flags, for a user who has no button.
+func (s Status) flagsOfCopy(rights Rights) string {
+	return onlyIf(rights.CopyRefusal != "", s.note(NoteLeftOut))
 }
 
 // withCopyRight leaves only advice for a user who may not consent to a copy.
@@ -43,7 +49,8 @@ func withCopyRight(rights Rights, step Step) Step {
 func (s Status) partlyCopied(rights Rights) Situation {
 	left, offer := s.NotCopied(), s.CopyOffer
 	connected := s.State.Ready() || s.State == AwaitingConsent
-	if (left == nil && offer == nil) || !connected || (left != nil && left.Asks) {
+	saidAlready := (left != nil && left.Asks) || (offer != nil && offer.Refusal != "" && s.Error != "")
+	if (left == nil && offer == nil) || !connected || saidAlready {
 		return Situation{}
 	}
 
@@ -55,7 +62,7 @@ func (s Status) partlyCopied(rights Rights) Situation {
 	if offer != nil {
 		it.Sentence = cmp.Or(it.Sentence, s.whatIsCopied())
 		it.Steps = copySteps(offer, rights)
-		it.Why = textsOf(offer.Findings)
+		it.Why = append(textsOf(offer.Findings), s.flagsOfCopy(rights))
 	}
 	it.Line = it.Sentence
 	if s.copiesBindings() {

@@ -48,7 +48,8 @@ func (s Status) nameMissing(rights Rights) Situation {
 // trouble is an error, or a refusal that no button lifts.
 func (s Status) trouble(rights Rights) Situation {
 	refused := s.Error == s.Preflight.Refusal
-	if s.Error == "" || (refused && s.CopyOffer != nil && s.CopyOffer.Refusal == "") {
+	hasButton := s.CopyOffer != nil && s.CopyOffer.Refusal == "" && rights.CopyRefusal == ""
+	if s.Error == "" || (refused && hasButton) {
 		return Situation{}
 	}
 

@@ -13,12 +13,13 @@ import (
 func (s Status) copiesBindings() bool { return s.Copying != nil && s.Copying.Bindings > 0 }
 
 func (s Status) sampled() Situation {
-	if !s.OnlySamples() {
+	note := s.note(NoteSample)
+	if note == "" && !s.OnlySamples() {
 		return Situation{}
 	}
 	return Situation{
-		Kind: InProgress, Heading: "No message was sampled yet",
-		Sentence: "Your worker gets its messages as usual, and only those that a sample catches appear here.",
+		Kind: Sampled, Heading: "Sampling " + s.Name, Line: note, Why: []string{onlyIf(s.Kept.Messages == 0, note)},
+		Sentence: "Your worker gets its messages as usual, and those that a sample catches appear here.",
 	}
 }
 

@@ -469,7 +469,7 @@ func status(p Frame, word string) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if showsRate(s) {
+		if showsRate(s) && !p.ListIsEmpty {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 32, "<span class=\"rate\" title=\"Messages per second\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -28,6 +28,8 @@ func situationTopic(it source.Situation, s source.Status) string {
 		return "reading-queues#following-a-queue"
 	case source.PartlyRead:
 		return coverageTopic(s)
+	case source.Sampled:
+		return "reading-queues#samples"
 	case source.WorkerTakes:
 		return "reading-queues#tracing"
 	case source.PartlyCopied:

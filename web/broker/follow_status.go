@@ -170,7 +170,7 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes []string) {
 	remedies := f.c.cfg.Remedies
 	if s.Sampling != nil && f.refusal == nil {
-		notes = append(notes, "This is a sample. Sampled messages are requeued within 250 ms, are marked redelivered, and may be reordered.")
+		s.AddNote(source.NoteSample, "This is a sample. Sampled messages are requeued within 250 ms, are marked redelivered, and may be reordered.")
 	}
 
 	wanted := s.Sampling != nil || (v.Unread > 0 && !v.Reading && !v.JustArrived)
