@@ -12,10 +12,11 @@ func (p Frame) situation(ctx context.Context) source.Situation {
 	return p.Broker.Situation(rights)
 }
 
-// showsLine reports whether the top bar has the situation. The list of queues is not about one source's traffic.
+// showsLine reports whether the top bar has the situation. The offers for its traffic are only on the pages that
+// show it, and that stay current.
 func (p Frame) showsLine(it source.Situation) bool {
 	ofTraffic := it.Kind == source.WorkerTakes || it.Kind == source.PartlyCopied
-	return it.Line != "" && !p.ListIsEmpty && (p.Section != SectionQueues || !ofTraffic)
+	return it.Line != "" && !p.ListIsEmpty && (p.showsSources() || !ofTraffic)
 }
 
 // hidesFailures reports whether the section Failures would have nothing to show.

@@ -56,6 +56,15 @@ func accepts(click source.PeekAction, checked source.Preflight) bool {
 	return needed == source.AcceptCount || needed == click
 }
 
+// takeConsent ends the wait of awaitConsent.
+func (c *Consumer) takeConsent(click source.PeekAction) error {
+	if !c.status.takeQuestion(click) {
+		return c.repeatedConsent()
+	}
+	c.reread <- struct{}{}
+	return nil
+}
+
 // repeatedConsent answers a click for which nothing asks. The second of a double click succeeds.
 func (c *Consumer) repeatedConsent() error {
 	s := c.status.snapshot()

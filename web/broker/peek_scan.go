@@ -152,15 +152,13 @@ func (c *Consumer) Peek(action source.PeekAction) error {
 	if c.initial.Mode == source.Copy && action == source.AcceptCopy {
 		return c.consentToCopy()
 	}
+	if isConsent(action) {
+		return c.takeConsent(action)
+	}
 	offer, sc := c.Status().Scan, c.scan
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
 	switch {
-	case isConsent(action):
-		if !c.status.takeQuestion(action) {
-			return c.repeatedConsent()
-		}
-		c.reread <- struct{}{}
 	case action == source.ScanAll && (offer.Offered || offer.Running):
 		sc.asked, sc.stopped = true, false
 		notify(sc.wake)
