@@ -43,9 +43,14 @@ func (m *Machine) refused() bool {
 	return m.facts.Refused && (!empty || m.options.Style != Follow)
 }
 
-// holdDue reports whether holding was asked for, or is the only way to show arrivals at one delivery each.
+// holdDue leaves a consumer that has just gone the time to return.
 func (m *Machine) holdDue(now time.Time) bool {
-	if m.facts.Refused || now.Sub(m.use.consumerAt) <= visitTime {
+	return m.holdWanted() && now.Sub(m.use.consumerAt) > visitTime
+}
+
+// holdWanted reports whether holding was asked for, or is the only way to show arrivals at one delivery each.
+func (m *Machine) holdWanted() bool {
+	if m.facts.Refused {
 		return false
 	}
 
@@ -67,7 +72,9 @@ func (m *Machine) holdDue(now time.Time) bool {
 
 func (m *Machine) passDue(now time.Time) bool {
 	if m.want == wantRequested {
-		return !m.facts.Refused
+		// A pass in its place would show no later arrival, and the next click would cost another delivery.
+		holdFollows := m.count.Consumers == 0 && m.holdWanted()
+		return !m.facts.Refused && !holdFollows
 	}
 
 	steady := m.depth.dip == 0 || m.expiring(now) || m.options.SharedAccepted
