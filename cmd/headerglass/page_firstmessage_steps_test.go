@@ -26,7 +26,8 @@ type firstMessageRun struct {
 	python, vhost, url string
 	publisher, worker  *reporter
 	user               *newcomer
-	sent               []string // the names, which are also in the bodies
+	published          int
+	sent               []string // the names of those that the worker has yet to report; they are also in the bodies
 }
 
 // sentMessage is what a publisher reports.
@@ -42,7 +43,7 @@ func startFirstMessageRun(t *testing.T, c *firstMessageCase, python string) *fir
 	r.url = c.node.URL(r.vhost)
 
 	switch {
-	case c.workerRuns:
+	case c.state != workerStopped:
 		r.worker = r.start("work")
 	case c.workerDeclares:
 		r.start("work").stop(t)
@@ -58,7 +59,8 @@ func (r *firstMessageRun) start(role string) *reporter {
 // publish sends a message with a header of this name, and returns when the broker has confirmed it.
 func (r *firstMessageRun) publish(header string) sentMessage {
 	r.t.Helper()
-	m := sentMessage{name: fmt.Sprint("photo-", len(r.sent)+1)}
+	r.published++
+	m := sentMessage{name: fmt.Sprintf("photo-%02d", r.published)}
 	r.sent = append(r.sent, m.name)
 	_, err := fmt.Fprintln(r.publisher.input, m.name, header)
 	noError(r.t, err)
@@ -75,6 +77,29 @@ func (r *firstMessageRun) publish(header string) sentMessage {
 	return m
 }
 
+// publishFirst lets a worker that leaves handle its message, and then sends one that waits.
+func (r *firstMessageRun) publishFirst() {
+	r.t.Helper()
+	first := r.publish("usual")
+	if r.state != workerLeaves {
+		return
+	}
+
+	r.worker.expect(r.t, first.name+" False 0", 1)
+	if r.hasPlugin && !r.pageFirst { // nothing else tells a later page of the worker
+		eventual(r.t, "the statistics have the ack", func() bool { return r.node.Counters(r.t, r.vhost, r.name).Acked > 0 })
+	}
+	r.worker.stop(r.t)
+	r.sent = nil
+	r.publish("usual")
+}
+
+func (r *firstMessageRun) awaitSituation(kind string) {
+	r.t.Helper()
+	r.user.awaitTrue("the situation is "+kind, fmt.Sprintf(`document.querySelector("#empty #situation")?.dataset.kind === %q`, kind))
+	r.pictures()
+}
+
 // takeStep clicks the first button of the situation, which must be that of the case.
 func (r *firstMessageRun) takeStep() {
 	r.t.Helper()
@@ -83,7 +108,7 @@ func (r *firstMessageRun) takeStep() {
 	r.pictures()
 
 	const keys = "#situation input[name=keys]"
-	if keysAreKnown := r.hasPlugin && r.workerRuns; r.step() == stepCopyKeys && !keysAreKnown {
+	if keysAreKnown := r.hasPlugin && r.state == workerRuns; r.step() == stepCopyKeys && !keysAreKnown {
 		do(r.t, r.user.ctx, "type a key", browsertest.Click(keys), browsertest.SendKeys(keys, "error"))
 	}
 
@@ -186,7 +211,7 @@ func expectFields(t *testing.T, file string, table []byte, fields [][]byte) {
 // they were read from its queue. An exchange keeps none for a stopped subscriber.
 func (r *firstMessageRun) expectWorkerGetsAll() {
 	r.t.Helper()
-	if !r.workerRuns {
+	if r.state != workerRuns {
 		r.worker = r.start("work")
 		if r.copyStep != "" {
 			r.sent = nil
@@ -203,7 +228,7 @@ func (r *firstMessageRun) expectWorkerGetsAll() {
 		noError(r.t, err)
 		got = append(got, name)
 
-		wasRead := !r.workerRuns && r.copyStep == ""
+		wasRead := r.state != workerRuns && r.copyStep == ""
 		if (isMarked && !wasRead) || deliveries > 1 {
 			r.t.Errorf("the worker gets %s as redelivered, with a delivery count of %d", name, deliveries)
 		}

@@ -31,33 +31,44 @@ type tutorial struct {
 	quorum       bool
 	// workerDeclares is set if the publisher needs a worker to have run before.
 	workerDeclares bool
-	inGate         bool
+	// acknowledges is set if the worker's acks stay in the statistics when it has left.
+	acknowledges bool
+	inGate       bool
 }
 
 func tutorials() []tutorial {
 	const pika = "pika_programs.py"
 	return []tutorial{
 		{name: "hello", script: pika, quorum: true, inGate: true},
-		{name: "task_queue", script: pika, quorum: true},
+		{name: "task_queue", script: pika, quorum: true, acknowledges: true},
 		{name: "logs", script: pika, copyStep: stepCopyAll, inGate: true},
 		{name: "direct_logs", script: pika, copyStep: stepCopyKeys},
 		{name: "topic_logs", script: pika, copyStep: stepCopyAll},
 		{name: "rpc_queue", script: pika, quorum: true, workerDeclares: true},
-		{name: "celery", script: "celery_app.py"},
+		{name: "celery", script: "celery_app.py", acknowledges: true},
 	}
 }
+
+// workerState says what the application's worker or subscriber does.
+type workerState string
+
+const (
+	workerRuns    workerState = "running"
+	workerStopped workerState = "stopped" // it has handled no message
+	workerLeaves  workerState = "leaving" // it handles one, and stops
+)
 
 // firstMessageCase is a way in which a new user meets an application.
 type firstMessageCase struct {
 	tutorial
-	node                             *rabbittest.Node
-	hasPlugin, workerRuns, pageFirst bool
+	node                 *rabbittest.Node
+	state                workerState
+	hasPlugin, pageFirst bool
 }
 
 func (c *firstMessageCase) String() string {
-	worker := map[bool]string{true: "running", false: "stopped"}[c.workerRuns]
 	first := map[bool]string{true: "page", false: "publish"}[c.pageFirst]
-	return fmt.Sprintf("%s-worker-%s-%s-first", c.name, worker, first)
+	return fmt.Sprintf("%s-worker-%s-%s-first", c.name, c.state, first)
 }
 
 // step returns the label of the one button that the user must click, or "" if the messages appear without one.
@@ -65,10 +76,12 @@ func (c *firstMessageCase) step() string {
 	switch {
 	case c.copyStep != "":
 		return c.copyStep
-	case c.workerRuns && c.hasPlugin:
+	case c.state == workerRuns && c.hasPlugin:
 		return stepTrace
-	case c.workerRuns:
+	case c.state == workerRuns:
 		return stepCommand
+	case c.state == workerLeaves && (c.pageFirst || c.hasPlugin): // the queue is known to be in use
+		return stepShow
 	case c.quorum && !c.node.AtLeast(4, 3): // each read counts as a delivery
 		return stepShow
 	}
@@ -120,9 +133,14 @@ func TestNodeFirstMessage(t *testing.T) {
 
 func firstMessageCases(node *rabbittest.Node, hasPlugin bool) (cases []*firstMessageCase) {
 	for _, application := range tutorials() {
-		for _, workerRuns := range []bool{true, false} {
+		states := []workerState{workerRuns, workerStopped}
+		if application.acknowledges {
+			states = append(states, workerLeaves)
+		}
+
+		for _, state := range states {
 			for _, pageFirst := range []bool{true, false} {
-				cases = append(cases, &firstMessageCase{application, node, hasPlugin, workerRuns, pageFirst})
+				cases = append(cases, &firstMessageCase{application, node, state, hasPlugin, pageFirst})
 			}
 		}
 	}
@@ -135,17 +153,21 @@ func (c *firstMessageCase) run(t *testing.T, python string, browser *browsertest
 	}
 	r := startFirstMessageRun(t, c, python)
 	if !c.pageFirst {
-		r.publish("usual")
+		r.publishFirst()
 	}
 
 	site, end := startPicking(t, r.url, c.name)
 	r.user = visitIn(t, browser, site)
 	defer r.describeFailure()
 
-	if isDeclared := c.workerRuns || c.workerDeclares || !c.pageFirst; !isDeclared {
-		r.user.awaitTrue("the page waits for the queue", `document.querySelector("#empty #situation")?.dataset.kind === "missing"`)
-		r.pictures()
-		r.publish("usual")
+	switch {
+	case !c.pageFirst:
+	case c.state == workerLeaves:
+		r.awaitSituation("worker")
+		r.publishFirst()
+	case c.state == workerStopped && !c.workerDeclares:
+		r.awaitSituation("missing")
+		r.publishFirst()
 	}
 	if c.step() != "" {
 		r.takeStep()
