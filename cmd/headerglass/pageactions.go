@@ -10,7 +10,7 @@ import (
 
 // pageActionFlags let the page change queues.
 type pageActionFlags struct {
-	AllowActions bool `help:"Allow redriving, moving, deleting and restoring messages on the page and in the API. These actions do not work on a queue that is read with --mode copy or --mode drain. On a shared page, this also lets operators switch tracing on."`
+	AllowActions bool `help:"Allow redriving, moving, deleting and restoring messages on the page and in the API. These do not work on a queue read with --mode copy or --mode drain. On a shared page, this also lets operators switch tracing on."`
 	AllowSend    bool `help:"Allow sending a changed copy of a message on the page, to any queue or exchange of its virtual host. It needs the same logins as --allow-actions, and neither implies the other."`
 	journalFlag
 }

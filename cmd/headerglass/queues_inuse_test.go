@@ -102,6 +102,11 @@ func TestNodeACopyShowsEveryArrival(t *testing.T) {
 
 func tracingShowsTheDefaultExchange(t *testing.T) {
 	q := startBusyQueue(t, nil, nil)
+	uri, err := amqp.ParseURI(q.url)
+	noError(t, err)
+	a := &actingOn{publishing: q.publishing, t: t, node: sharedNode.Node(t), vhost: uri.Vhost}
+	q.url = a.user("watcher", "secret", "monitoring", true) // an administrator would get a button
+
 	p := q.explore("orders", "--management", q.management)
 	awaitCopy(t, p.site)
 	p.open("/")
@@ -117,8 +122,6 @@ func tracingShowsTheDefaultExchange(t *testing.T) {
 	p.fitsPhoneAndDesktop("unseen")
 	browsertest.Axe(t, p.ctx, "the offer of tracing")
 
-	uri, err := amqp.ParseURI(q.url)
-	noError(t, err)
 	p.hit("Copy the command")
 	command := awaited[string](t, p.ctx, "the command is copied", `window.copied`)
 	if !strings.HasPrefix(command, "rabbitmqctl ") || !strings.Contains(command, "trace_on") || !strings.Contains(command, uri.Vhost) {

@@ -64,7 +64,8 @@ func refusalIsTheSameEverywhere(t *testing.T, p *publishing) {
 		t.Errorf("%+v", s)
 	}
 	page := html.UnescapeString(string(get(t, site+"/s/temporary/", http.StatusOK)))
-	if !strings.Contains(page, s.Error) || strings.Contains(page, "None is") {
+	wantSaid(t, page, s.Preflight.Findings[0].Text, "To continue, add --accept auto-delete.")
+	if strings.Contains(page, "None is") {
 		t.Errorf("the page says %s", page)
 	}
 	end()

@@ -29,7 +29,7 @@ func TestNodeBacklogBehindASingleActiveConsumer(t *testing.T) {
 			}
 
 			p := q.explore("orders", "--management", q.management)
-			p.reads("#broker", reason)
+			p.reads("#situation", reason)
 			p.picture("single-active-" + kind)
 			until(t, p.ctx, "nothing offers a read", `!/Show messages|Take a sample/.test(document.body.innerText)`)
 

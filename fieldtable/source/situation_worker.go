@@ -87,7 +87,7 @@ func (b *Bypass) heading() string {
 
 // offerTracing adds the button, or else the commands. offer may be nil.
 func (it *Situation) offerTracing(offer *TraceOffer, rights Rights) {
-	const cost = "shows every message unchanged, but slows this virtual host and opens its traffic to all who may read traces, until you "
+	const cost = "shows every new message unchanged, but slows this virtual host and opens its traffic to all who may read traces, until you "
 	if offer == nil {
 		return
 	}
