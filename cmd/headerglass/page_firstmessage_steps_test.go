@@ -114,11 +114,10 @@ func (r *firstMessageRun) takeStep() {
 
 	click := func() { do(r.t, r.user.ctx, "click "+r.step(), browsertest.ClickElement(button)) }
 	clickAndWait := func() {
-		const heading = `document.querySelector("#situation h2")?.innerText`
-		// The form for keys stays, under another heading.
-		taken := fmt.Sprintf(`(!%s || %s !== %q)`, button, heading, eval[string](r.t, r.user.ctx, heading))
+		// Only the page that answers the click says that it is done. The live feed can take the button away earlier.
+		r.user.runScript("window.isBeforeClick = true")
 		click()
-		r.user.awaitTrue("the step is taken", taken+` && document.querySelector("#situation")?.dataset.kind !== "progress"`)
+		r.user.awaitTrue("the step is taken", `!window.isBeforeClick && document.querySelector("#situation")?.dataset.kind !== "progress"`)
 	}
 	switch r.step() {
 	case stepCommand:
