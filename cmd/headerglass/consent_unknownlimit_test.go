@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
@@ -54,6 +55,28 @@ func TestNodeCompatOneClickReadsAQuorumQueueOnce(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestNodeAClickBeforeTheFirstMessageStarvesNoPoller(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("hello", amqp.Table{"x-queue-type": "quorum"})
+	w, end := a.follow("--amqp", a.url, "--queue=hello", "--management", "off")
+	defer end()
+
+	if !a.freeRequeue {
+		sourcesWhen(t, w.site, "it asks", func(s checkedSource) bool { return s.State == awaitingConsent })
+		w.post("/queues", url.Values{"do": {"accept-unknown-limit"}, "source": {"hello"}}, nil)
+	}
+	sourcesWhen(t, w.site, "it follows the queue", func(s checkedSource) bool { return s.State == "consuming" })
+
+	for job := range 4 {
+		a.put("", "hello", job, job+1)
+		time.Sleep(time.Second) // the poller's interval
+		if m, found, err := a.ch.Get("hello", true); err != nil || !found || m.Redelivered {
+			t.Fatalf("job %d: found %t, redelivered %t, %v", job, found, m.Redelivered, err)
+		}
 	}
 }
 

@@ -75,12 +75,12 @@ func (t *terminal) printNews(s source.Status, rights source.Rights, last printed
 func situationLine(it source.Situation, hasRows bool) string {
 	var sentences []string
 	switch {
-	case it.Kind == source.Failing: // an error may begin with a name, whose case must stay
-		sentences = []string{it.Heading + ": " + it.Sentence}
+	case it.Kind == source.Failing:
+		sentences = []string{it.Heading + ": " + source.WithFullStop(it.Sentence)}
 	case it.Kind == source.AllWell && hasRows:
-		sentences = []string{source.AsSentence(it.Heading), it.Line}
+		sentences = []string{source.WithFullStop(it.Heading), it.Line}
 	default:
-		sentences = []string{source.AsSentence(it.Heading), it.Sentence}
+		sentences = []string{source.WithFullStop(it.Heading), it.Sentence}
 	}
 
 	var labels []string

@@ -89,7 +89,7 @@ func (s Status) whatIsCopied() string {
 	case s.CopyOffer.Listed:
 		return "A copy would change what the exchange can route, so headerglass asks first."
 	}
-	return "Without RabbitMQ's management plugin, headerglass cannot tell what a copy would change, so it asks first."
+	return "Without access to RabbitMQ's management plugin, headerglass cannot tell what a copy would change, so it asks first."
 }
 
 // keysSentence is empty unless the exchange is a direct one.
@@ -98,7 +98,7 @@ func keysSentence(offer *CopyOffer) string {
 	case !offer.ByKey:
 		return ""
 	case !offer.Listed:
-		return "A direct exchange has no wildcard, and without RabbitMQ's management plugin its keys are unknown."
+		return "A direct exchange has no wildcard, and without access to RabbitMQ's management plugin its keys are unknown."
 	case len(offer.Keys) == 0:
 		return "A direct exchange has no wildcard, and no queue is bound to this one now."
 	}
@@ -149,6 +149,9 @@ func (s Status) uncheckedFindings() []Finding {
 func uncheckedOf(findings []Finding) []Finding {
 	return slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool { return f.Known })
 }
+
+// RisksInBrief words the findings as a situation does.
+func (p Preflight) RisksInBrief() string { return risksSentence(p.Findings) }
 
 // risksSentence has the text of each known risk, and one sentence for all that could not be checked.
 func risksSentence(findings []Finding) string {

@@ -27,7 +27,7 @@ func (s Status) nameMissing(rights Rights) Situation {
 		heading = "Waiting for the queue " + s.Name
 	}
 
-	it := Situation{Kind: NameMissing, Word: WordWaiting, Heading: heading, Sentence: AsSentence(s.Error)}
+	it := Situation{Kind: NameMissing, Word: WordWaiting, Heading: heading, Sentence: capitalized(WithFullStop(s.Error))}
 	it.Line = heading + ". " + it.Sentence
 	it.Why = []string{"A program declares it, usually when it starts. It then opens here by itself."}
 	if s.CopyOffer == nil {
@@ -72,7 +72,7 @@ func (s Status) trouble(rights Rights) Situation {
 	case s.State == Stopped, s.State == "", s.State == AwaitingConsent:
 		it.Steps = []Step{{Cost: "Fix the error and restart headerglass."}}
 	default:
-		it.Why = []string{"headerglass keeps retrying."}
+		it.Steps = []Step{{Cost: "headerglass keeps retrying."}}
 	}
 	return it
 }
@@ -162,12 +162,12 @@ func (s Status) allWell() Situation {
 	return it
 }
 
-// AsSentence gives an error or a heading a capital and, unless it is a question, a full stop.
-func AsSentence(text string) string {
+// WithFullStop ends an error or a heading as a sentence, unless it is a question.
+func WithFullStop(text string) string {
 	if strings.HasSuffix(text, "?") {
-		return capitalized(text)
+		return text
 	}
-	return capitalized(strings.TrimSuffix(text, ".")) + "."
+	return strings.TrimSuffix(text, ".") + "."
 }
 
 func capitalized(text string) string {

@@ -64,7 +64,7 @@ func (s Status) whyUncopied() string {
 	c, b := s.Copying, s.Following.Bypass
 	switch {
 	case c != nil && c.Unlisted:
-		return "Without RabbitMQ's management plugin, headerglass cannot copy them."
+		return "Without access to RabbitMQ's management plugin, headerglass cannot copy them."
 	case b != nil:
 		return b.Reason
 	case s.copiesBindings():

@@ -25,6 +25,7 @@ func (f *follower) status() source.Status {
 	s := f.c.status.snapshot()
 	s.Adaptive = f.adaptive()
 	askable := f.refusal != nil && f.c.cfg.Asks && !f.c.cfg.ExitOnError && s.Preflight.Confirmable()
+	limitUnknown := askable && s.Preflight.Consent() == source.AcceptUnknownLimit
 	asking, asksAhead := false, false
 	if askable && f.accepted == nil && !v.Standby {
 		asking, asksAhead = f.asks(v, s.Preflight)
@@ -52,7 +53,8 @@ func (f *follower) status() source.Status {
 	}
 	s.Sampling = v.Sampling
 	readable := s.State.Ready() && !v.Suspended && (f.refusal == nil || askable || f.style == reading.CopyOnly)
-	s.Scan = source.Scan{Asking: asking && readable, SampleOffered: readable && v.Shared && !v.SamplePending && !v.Standby}
+	s.Scan = source.Scan{Asking: asking && readable}
+	s.Scan.SampleOffered = readable && v.Shared && !v.SamplePending && !v.Standby && !limitUnknown
 	s.Following.AsksAhead = asksAhead && readable
 	if f.style != reading.CopyOnly {
 		f.describeQueue(&s, v)

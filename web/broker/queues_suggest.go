@@ -91,10 +91,10 @@ func suggestion(ctx context.Context, cfg Config, e *Error) string {
 	ctx, cancel := context.WithTimeout(ctx, suggestionTimeout)
 	defer cancel()
 
-	if e.saysMissing() && cfg.Remedies.Exchange != "" && isExchange(ctx, cfg, cfg.Queue) {
+	l := suggestingLister(ctx, cfg)
+	if e.saysMissing() && cfg.Remedies.Exchange != "" && isExchange(ctx, cfg, l) {
 		return "an exchange has that name: " + strings.ReplaceAll(cfg.Remedies.Exchange, "NAME", shellword.Literal(cfg.Queue))
 	}
-	l := suggestingLister(ctx, cfg)
 	if l == nil {
 		return ""
 	}
@@ -116,8 +116,12 @@ func suggestion(ctx context.Context, cfg Config, e *Error) string {
 	return ""
 }
 
-// isExchange asks over AMQP, and so needs no management API.
-func isExchange(ctx context.Context, cfg Config, name string) bool {
+// isExchange reports whether an exchange has the name of cfg.Queue. If l is nil, that takes a connection.
+func isExchange(ctx context.Context, cfg Config, l *Lister) bool {
+	if l != nil {
+		return l.api().Exists(ctx, "exchanges", cfg.Queue) == yes
+	}
+
 	conn, _, end, err := dialBriefly(ctx, cfg)
 	if err != nil {
 		return false
@@ -125,7 +129,7 @@ func isExchange(ctx context.Context, cfg Config, name string) bool {
 	defer end()
 
 	ch, err := channels.Open(conn)
-	return err == nil && declareExchangePassive(ch, name) == nil
+	return err == nil && declareExchangePassive(ch, cfg.Queue) == nil
 }
 
 // WithSuggestion adds what was probably meant to an error that says that cfg.Queue is missing, or that its virtual

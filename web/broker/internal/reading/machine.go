@@ -44,6 +44,10 @@ type Machine struct {
 	want      want
 	served    want // by the current pass
 	consented bool // the latest request came while the page said that the queue is in use
+	// consentedAhead is set if that request came before the first message. Nothing can have shown a worker that polls
+	// then, and a hold would starve it. So the first arrivals wait as they do for an unasked pass.
+	consentedAhead bool
+
 	wasBrief  bool // the latest pass
 	suspended bool
 	lost      bool // since the latest count
@@ -198,7 +202,11 @@ func (r Request) apply(m *Machine, now time.Time) Command {
 	switch source.PeekAction(r) {
 	case source.ReadBacklog:
 		m.released = false
-		m.want = wantRequested
+		m.consentedAhead = m.precedesFirstMessage()
+		m.want = max(m.want, wantCheck)
+		if !m.consentedAhead {
+			m.want = wantRequested
+		}
 		m.consented = m.inUse()
 		m.use.dismiss(now)
 		if m.doing == Sample {
@@ -236,6 +244,12 @@ func (r Request) apply(m *Machine, now time.Time) Command {
 		}
 	}
 	return Command{}
+}
+
+// precedesFirstMessage reports whether a queue in which each read counts is empty, and has never been read.
+func (m *Machine) precedesFirstMessage() bool {
+	empty := m.count.Ready == 0 && m.count.Consumers == 0 && !m.facts.Uncountable
+	return empty && m.facts.Counted && m.requeuedAt.IsZero() && m.options.Style == Follow
 }
 
 func (m *Machine) interrupt() Command {

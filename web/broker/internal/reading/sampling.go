@@ -77,7 +77,7 @@ func (m *Machine) planSamples(now time.Time) {
 
 func (m *Machine) sampleDue(now time.Time) bool {
 	s := &m.sampling
-	if s.left <= 0 || now.Before(s.next) || (!s.requested && !m.samplesUnasked(now)) {
+	if m.facts.Refused || s.left <= 0 || now.Before(s.next) || (!s.requested && !m.samplesUnasked(now)) {
 		return false
 	}
 	return s.fresh || (m.count.Ready == 0 && m.count.Consumers > 0)

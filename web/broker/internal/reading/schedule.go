@@ -27,6 +27,7 @@ func (m *Machine) decide(now time.Time) Command {
 	case m.refused(), m.released:
 	case m.holdDue(now):
 		m.served, m.want = m.want, wantNothing
+		m.consentedAhead = false
 		return Command{Verb: Hold, ChecksFirst: m.checksFirst()}
 	case m.passDue(now):
 		m.served, m.want = m.want, wantNothing
@@ -45,7 +46,8 @@ func (m *Machine) refused() bool {
 
 // holdDue leaves a consumer that has just gone the time to return.
 func (m *Machine) holdDue(now time.Time) bool {
-	return m.holdWanted() && now.Sub(m.use.consumerAt) > visitTime
+	awaitsArrivals := m.consentedAhead && (m.count.Ready == 0 || m.mustWait(now))
+	return m.holdWanted() && now.Sub(m.use.consumerAt) > visitTime && !awaitsArrivals
 }
 
 // holdWanted reports whether holding was asked for, or is the only way to show arrivals at one delivery each.
