@@ -2,6 +2,7 @@ package query
 
 import (
 	"compress/gzip"
+	"encoding/hex"
 	"math"
 	"strings"
 	"testing"
@@ -70,7 +71,7 @@ func TestAPartOfMessagePackDecidesOnlyWhatItHas(t *testing.T) {
 		isLimit bool
 	}{
 		"cut":      {storedAs(t, archive.Config{}, declared, reading[:len(reading)-12], 12), true},
-		"too long": {storedAs(t, archive.Config{}, declared, sensorReading(strings.Repeat("x", 2*MaxBodyLayerBytes)), 0), true},
+		"too long": {storedAs(t, archive.Config{}, declared, packed(sensorReading(strings.Repeat("x", 2*MaxBodyLayerBytes)), gzip.NewWriter), 0), true},
 		"damaged":  {storedAs(t, archive.Config{}, declared, reading[:len(reading)-12], 0), false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -105,5 +106,58 @@ func TestRedactedMessagePackIsNotConverted(t *testing.T) {
 	}
 	if text, _, _ := new(Scratch).ShownBody(m); len(text) > 0 || len(DocumentOf(m, 10).Fields) > 0 {
 		t.Errorf("a redacted body shows %q", text)
+	}
+}
+
+// The bodies in hexadecimal digits are what msgpackr 2.1.6 writes for {customer: "acme", n: 7}, alone or inside others.
+func TestMessagePackInALibrarysOwnFormatIsUndecided(t *testing.T) {
+	for name, tt := range map[string]struct {
+		digits   string
+		notFound Verdict
+	}{
+		"a record":             {"d4724092a8637573746f6d6572a16ea461636d6507", Damaged},
+		"an array of records":  {"92d4724092a8637573746f6d6572a16ea461636d650740a461636d6507", Damaged},
+		"bundled strings":      {"d4724092d6620000000bc108a16ec10407a0ac637573746f6d657261636d65", Damaged},
+		"a record in an array": {"9201d4724092a8637573746f6d6572a16ea461636d6507", No},
+		"a record in a map":    {"82a56f72646572d4724092a8637573746f6d6572a16ea461636d6507a8637573746f6d6572a461636d65", No},
+		"shared structures":    {"40a461636d6507", No},
+
+		// The extensions 99 and 98 of MessagePack for C#, around an LZ4 block of literals.
+		"an LZ4 block":       {"c70d63d200000007708100a461636d65", Damaged},
+		"an array of blocks": {"92d46207c408708100a461636d65", Damaged},
+	} {
+		t.Run(name, func(t *testing.T) {
+			content, err := hex.DecodeString(tt.digits)
+			if err != nil {
+				t.Fatal(err)
+			}
+			m := storedAs(t, archive.Config{}, "application/x-msgpack", string(content), 0)
+
+			checkVerdicts(t, m, []verdictCase{
+				{"$body.customer IS NULL", Damaged},
+				{"$body.customer <> acme", Damaged},
+				{"$body[0].customer IS NULL", Damaged},
+				{"search(acme)", Yes},
+				{"search(globex)", tt.notFound},
+			})
+			if compile(t, "search(globex) OR $body.n = 7").StopsAtLimit(m, nil, new(Scratch)) {
+				t.Error("no limit keeps it from being read")
+			}
+		})
+	}
+}
+
+func TestMessagePackThatBeginsWithATimeIsRead(t *testing.T) {
+	m := storedAs(t, archive.Config{}, "application/x-msgpack", "\x92\xd6\xff\x00\x00\x00\x3c\x07", 0)
+	checkVerdicts(t, m, []verdictCase{{"$body[1] = 7", Yes}, {"$body[0] = '1970-01-01T00:01:00Z'", Yes}, {"search(globex)", No}})
+}
+
+func TestASearchReadsAllOfALargeMessagePackBody(t *testing.T) {
+	for _, size := range []int{140 << 10, 900 << 10} {
+		b := msgp.AppendBytes(msgp.AppendString(msgp.AppendMapHeader(nil, 2), "scan"), make([]byte, size))
+		b = msgp.AppendInt(msgp.AppendString(b, "order"), 4711)
+
+		m := storedAs(t, archive.Config{}, "application/msgpack", string(b), 0)
+		checkVerdicts(t, m, []verdictCase{{"search(globex)", No}, {"search(4711)", Yes}, {"$body.order = 4711", Yes}})
 	}
 }

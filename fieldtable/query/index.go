@@ -14,7 +14,7 @@ import (
 
 // IndexVersion changes when stored indexes would give other answers than the messages do: with the sections'
 // layout, but also with the failure conventions. Indexes of another version must be built again.
-const IndexVersion = 15
+const IndexVersion = 16
 
 // The sections of a segment's index. They share their names with columns, so each is written like no operand.
 const (

@@ -141,3 +141,37 @@ func TestEdits_WordsAreAStoredFormat(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestEdits_RefuseWhiteSpaceAtTheEndsOfAName(t *testing.T) {
+	for written, right := range map[string]string{
+		"tenant = acme":     "tenant=acme",
+		" tenant=acme":      "tenant=acme",
+		"tenant\t=acme":     "tenant=acme",
+		"tenant\u00a0=acme": "tenant=acme",
+		"n:int32 = 5":       "n:int32=5",
+		"n :int32=5":        "n:int32=5",
+		"n :int32":          "n:int32",
+		`"a".b = 1`:         `"a".b=1`,
+	} {
+		if _, err := ParseEdits([]string{written}, nil); err == nil || !strings.Contains(err.Error(), "write "+right+",") {
+			t.Errorf("--set %q: got %v, want the form %s", written, err, right)
+		}
+	}
+	if _, err := ParseEdits(nil, []string{"tenant "}); err == nil || !strings.Contains(err.Error(), "write tenant,") {
+		t.Errorf("--unset: got %v", err)
+	}
+
+	edits, err := ParseEdits([]string{`"tenant "=acme`, "Last Error= none"}, []string{`" old"`})
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := outgoing{header: headerWith(func(e *encode.Encoder) { e.Str(" old", "1") })}
+	reason := (&splice{edits: edits.after(nil), drop: func(string) bool { return false }}).apply(&out)
+	want := headerWith(func(e *encode.Encoder) {
+		e.Str("tenant ", "acme")
+		e.Str("Last Error", " none")
+	})
+	if reason != "" || !bytes.Equal(out.header, want) {
+		t.Errorf("quoted names and inner spaces: got %q, %q", out.header, reason)
+	}
+}

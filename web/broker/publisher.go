@@ -316,7 +316,7 @@ func unsendable(m Publication, frameMax int) string {
 	case len(m.Header) < wire.ContentHeaderFixed || h.ClassID() != wire.ClassBasic:
 		return "it has no content header of class basic"
 	case h.BodySize() != uint64(len(m.Body)):
-		return fmt.Sprintf("its body has %s and only %d of them %s kept",
+		return fmt.Sprintf(`its body has %s and only %d of them %s kept; to send another body, add the member "body" in the export`,
 			plural.Of(h.BodySize(), "byte"), len(m.Body), plural.Verb(len(m.Body), "was", "were"))
 	case len(m.Header)+wire.FrameOverhead > frameMax:
 		return fmt.Sprintf(

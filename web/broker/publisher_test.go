@@ -125,7 +125,7 @@ func TestNodePublishNamesWhatIsReturnedAndRefused(t *testing.T) {
 	for i, want := range map[int]string{
 		1: "the broker returned it: 312 NO_ROUTE",
 		3: "the broker refused it (basic.nack)",
-		4: "its body has 5 bytes and only 3 of them were kept",
+		4: `its body has 5 bytes and only 3 of them were kept; to send another body, add the member "body" in the export`,
 		5: "its content header needs a frame of 131105 bytes, and the broker's limit is 131072",
 	} {
 		if !strings.HasPrefix(outcomes[i].Reason, want) {

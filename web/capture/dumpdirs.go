@@ -7,6 +7,8 @@ import (
 	"errors"
 	"io/fs"
 	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -102,10 +104,27 @@ func describeDumpQueue(text []byte) (m dumped, err error) {
 
 func isRabtapDir(dir fs.FS) bool { return len(numberedFiles(dir, "rabtap-", ".json")) > 0 }
 
-// readRabtapDir reads rabtap's JSON files. In its raw format, the body is in a file beside each.
+// rabtapBodyOf returns the file that has the body in rabtap's raw format.
+func rabtapBodyOf(name string) string { return strings.TrimSuffix(name, ".json") + ".dat" }
+
+// hasRabtapBody reports whether a file is one message in rabtap's raw format.
+func hasRabtapBody(name string) bool {
+	if matches, _ := filepath.Match("rabtap-*.json", filepath.Base(name)); !matches { // the pattern is valid
+		return false
+	}
+	_, err := os.Stat(rabtapBodyOf(name))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// readRabtapDir reads rabtap's JSON files, or the one that was opened.
 func readRabtapDir(ctx context.Context, f *File, s *streams, _ Config) error {
-	files := func(name string) (string, string) { return strings.TrimSuffix(name, "json") + "dat", name }
-	return s.readDumps(ctx, f.dir, numberedFiles(f.dir, "rabtap-", ".json"), files, func(text []byte) (dumped, error) {
+	names := []string{f.only}
+	if f.only == "" {
+		names = numberedFiles(f.dir, "rabtap-", ".json")
+	}
+
+	files := func(name string) (string, string) { return rabtapBodyOf(name), name }
+	return s.readDumps(ctx, f.dir, names, files, func(text []byte) (dumped, error) {
 		m, ok, err := parseDump(text, nil)
 		if !ok {
 			err = cmp.Or(decodeJSON(text, new(json.RawMessage)), errors.New("this is not a message that rabtap saved"))

@@ -55,6 +55,38 @@ func TestDirectoriesOfOtherTools(t *testing.T) {
 	}
 }
 
+func TestOneFileOfRabtapHasItsBody(t *testing.T) {
+	dir := t.TempDir()
+	for name, content := range map[string]string{
+		"rabtap-1.json": `{"RoutingKey":"k","Body":null}`, "rabtap-1.dat": "raw",
+		"rabtap-2.json": rabtapJSON,
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for name, want := range map[string]string{"rabtap-1.json": "raw", "rabtap-2.json": "one"} {
+		f, err := Open(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := newArchive()
+		report, err := f.Read(t.Context(), Config{Archive: a, BodyLimit: 10})
+		if err != nil || report.Messages != 1 {
+			t.Fatalf("%s: %d messages, %v", name, report.Messages, err)
+		}
+		for m := range a.Snapshot().Forward(0) {
+			if string(m.Body()) != want || m.BodySize() != 3 {
+				t.Errorf("%s has the body %q of %d bytes, want %q", name, m.Body(), m.BodySize(), want)
+			}
+		}
+		if err := f.Close(); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 // Whatever JSON is taken for a dump becomes a valid content header.
 func FuzzDumps(f *testing.F) {
 	f.Add([]byte(rabtapJSON))

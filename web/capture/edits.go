@@ -182,7 +182,9 @@ func (e *exportLine) editBody() (edited bool, err error) {
 	if e.BodyKept != nil {
 		said = *e.BodyKept
 	}
-	truncated := said < e.BodyBytes && kept != e.BodyBytes
+	// Unlike base64 in JSON, a file that was cut is still well-formed.
+	fileWasCut := e.inFolder && e.Body != nil && kept < said && kept != size
+	truncated := fileWasCut || (said < e.BodyBytes && kept != e.BodyBytes)
 	changed := e.Body != nil && e.BodyKept != nil && !truncated && (kept != said || (kept != size && len(e.ContentHeader) >= wire.ContentHeaderFixed))
 	if e.Body != nil && kept == e.BodyBytes && said == kept && !e.BodyChecksum.IsZero() {
 		changed = changed || e.BodyChecksum != stored.checksum()

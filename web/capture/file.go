@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"sync/atomic"
 	"time"
 
@@ -63,7 +64,8 @@ type File struct {
 	in         io.Reader // what is inside of gzip
 	pipe       *os.File  // what cannot be read twice; nil: a file
 
-	dir fs.FS // nil: not a directory
+	dir  fs.FS  // nil: not a directory
+	only string // the one message of dir that is read; "": all
 
 	// Zip and Parquet are read from their end.
 	at   *counted
@@ -111,6 +113,8 @@ func Open(name string) (*File, error) {
 		if file.format = formatOfDir(file.dir); file.format == 0 {
 			err = ErrFormat
 		}
+	case hasRabtapBody(name):
+		file = &File{name: name, format: rabtapDir, dir: os.DirFS(filepath.Dir(name)), only: filepath.Base(name)}
 	case info.Mode().IsRegular():
 		file, err = New(name, f, info.Size())
 	default: // its size says nothing

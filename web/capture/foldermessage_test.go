@@ -102,3 +102,23 @@ func TestEditsOfAZip(t *testing.T) {
 		}
 	}
 }
+
+func TestAShorterBodyFileCountsAsCut(t *testing.T) {
+	d := fieldtable.Lenient()
+	_, original := exportedLine(editable(func(e *encode.Encoder) { e.Str("tenant", "acme") }), d, archive.Config{})
+
+	for _, checksums := range []bool{true, false} {
+		for _, left := range []string{"hel", ""} {
+			cut := replacement{BodyBin, "hello", left}
+			got, _, err := readText(t, editedZip(t, original, d, checksums, cut))
+			if err != nil || string(got.Body()) != left || got.Header().BodySize() != 5 {
+				t.Errorf("cut to %q, checksums %v: got %q of %d bytes, %v", left, checksums, got.Body(), got.Header().BodySize(), err)
+			}
+
+			got, _, err = readText(t, editedZip(t, original, d, checksums, cut, replacement{MessageJSON, `{`, `{"body":"hel",`}))
+			if err != nil || string(got.Body()) != "hel" || got.Header().BodySize() != 3 {
+				t.Errorf("with a member, checksums %v: got %q of %d bytes, %v", checksums, got.Body(), got.Header().BodySize(), err)
+			}
+		}
+	}
+}

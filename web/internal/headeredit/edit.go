@@ -48,6 +48,9 @@ func ParseSet(text string) (e Edit, err error) {
 	if e.Name == "" || (!hasValue && e.TypeName == "") {
 		return e, fmt.Errorf("%q is not a valid change: write NAME=VALUE, NAME:TYPE=VALUE or NAME:TYPE", text)
 	}
+	if isPadded(e.Name) {
+		return e, paddedError(e.Name, e.trimmed(hasValue))
+	}
 	if e.Path, err = ParseName(e.Name); err != nil {
 		return e, err
 	}
@@ -58,6 +61,26 @@ func ParseSet(text string) (e Edit, err error) {
 		return e, errors.New(reason)
 	}
 	return e, nil
+}
+
+// isPadded reports white space at an end of a name. It is nearly always the spacing of a filter, as in tenant = acme.
+func isPadded(name string) bool { return name != strings.TrimSpace(name) }
+
+func paddedError(name, rightForm string) error {
+	return fmt.Errorf("the name %q begins or ends with white space: write %s, or put the name in double quotes if that is part of it",
+		name, rightForm)
+}
+
+// trimmed writes the edit as ParseSet reads it, without white space around its parts.
+func (e Edit) trimmed(hasValue bool) string {
+	text := strings.TrimSpace(e.Name)
+	if e.TypeName != "" {
+		text += ":" + e.TypeName
+	}
+	if hasValue {
+		text += "=" + strings.TrimSpace(e.Value)
+	}
+	return text
 }
 
 // cutOutsideQuotes cuts at the first = that is not a part of a quoted name.
@@ -80,6 +103,10 @@ func TopLevel(name string) []fieldtable.Step { return []fieldtable.Step{{Name: n
 
 // ParseName reads a name, which is a path if it has double quotes.
 func ParseName(name string) (path []fieldtable.Step, err error) {
+	if isPadded(name) {
+		return nil, paddedError(name, strings.TrimSpace(name))
+	}
+
 	path = TopLevel(name)
 	if strings.Contains(name, `"`) {
 		if path, err = fieldtable.ParsePath(name); err != nil {

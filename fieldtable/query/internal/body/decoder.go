@@ -4,6 +4,7 @@ package body
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"mime"
 	"strings"
 	"unicode/utf8"
@@ -67,12 +68,20 @@ func (d *Decoder) Decompress(b Stored) Text {
 // or begins with the signature of one, so that the texts say nothing about its content.
 func (d *Decoder) Texts(b Stored) (texts []Text, opaque bool) {
 	texts, opaque = d.decode(b, true)
-	if !opaque {
-		if converted, ok := d.AsJSON(texts[len(texts)-1]); ok {
-			texts = append(texts, converted)
-		}
+	if opaque {
+		return texts, true
 	}
-	return texts, opaque
+
+	content := texts[len(texts)-1]
+	if converted, ok := d.AsJSON(content); ok {
+		return append(texts, converted), false
+	}
+	if isBinaryMessagePack(d.declared.contentType, content.Bytes) && beginsWithExtension(content.Bytes) {
+		d.converted = true
+		d.limited = false
+		return append(texts, Text{}), false // nothing is known of its JSON
+	}
+	return texts, false
 }
 
 // AsJSON converts the content of the last body, if that is MessagePack. The JSON of a damaged one is whole and ends early,
@@ -83,7 +92,7 @@ func (d *Decoder) AsJSON(content Text) (_ Text, ok bool) {
 	}
 
 	var limited bool
-	d.asJSON, limited = AppendMessagePack(d.asJSON[:0], content.Bytes, MaxUnpacked)
+	d.asJSON, limited = AppendMessagePack(d.asJSON[:0], content.Bytes, math.MaxInt32) // at most six times the content
 	d.limited = d.limited || (limited && content.Whole)
 	return Text{d.asJSON, content.Whole && !limited}, true
 }

@@ -38,10 +38,47 @@ func IsMessagePack(contentType string, b []byte) bool {
 	return err == nil && len(rest) == 0
 }
 
-// ReadsAsJSON reports whether a body's content is MessagePack that is shown and filtered as JSON. One that begins in
-// ASCII is text under a wrong content type, or else only a small number.
+// ReadsAsJSON reports whether a body's content is MessagePack that is shown and filtered as JSON. With bytes after its
+// first value it is not: msgpackr's records put their values there, and shift those of the containers around them.
 func ReadsAsJSON[T string | []byte](contentType T, content []byte) bool {
+	if !isBinaryMessagePack(contentType, content) || beginsWithExtension(content) {
+		return false
+	}
+	rest, err := msgp.Skip(content)
+	return err != nil || len(rest) == 0
+}
+
+// isBinaryMessagePack leaves out what begins in ASCII, which is text under a wrong content type, or only a small number.
+func isBinaryMessagePack[T string | []byte](contentType T, content []byte) bool {
 	return len(content) > 0 && content[0] >= utf8.RuneSelf && IsMessagePack(string(contentType), content)
+}
+
+// beginsWithExtension reports whether MessagePack, or its first element, is an application's own extension. Libraries
+// announce a format of their own in that way, such as LZ4 blocks.
+func beginsWithExtension(b []byte) bool {
+	if msgp.NextType(b) == msgp.ArrayType {
+		_, b, _ = msgp.ReadArrayHeaderBytes(b) // a header that is cut leaves nothing
+	}
+	kind, ok := extensionType(b)
+	return ok && kind != msgp.MsgTimeExtension
+}
+
+// extensionType returns the type of the extension that b begins with. msgp does not tell its own types from the standard's.
+func extensionType(b []byte) (kind int8, ok bool) {
+	const ext8, ext32, fixext1, fixext16 = 0xc7, 0xc9, 0xd4, 0xd8
+
+	var at int
+	switch {
+	case len(b) == 0:
+	case fixext1 <= b[0] && b[0] <= fixext16:
+		at = 1
+	case ext8 <= b[0] && b[0] <= ext32:
+		at = 1 + 1<<(b[0]-ext8) // after a length of 1, 2 or 4 bytes
+	}
+	if at == 0 || at >= len(b) {
+		return 0, false
+	}
+	return int8(b[at]), true // #nosec G115 -- the type is a signed byte
 }
 
 // AppendMessagePack appends the first value of b as JSON, and stops at damage or once it has appended limit bytes.
@@ -162,7 +199,8 @@ func (w *messagePackWriter) scalar(encoded []byte) {
 	case msgp.NilType:
 		w.json = append(w.json, "null"...)
 	default:
-		if at, _, err := msgp.ReadTimeUTCBytes(encoded); err == nil {
+		kind, _ := extensionType(encoded)
+		if at, _, err := msgp.ReadTimeUTCBytes(encoded); err == nil && kind == msgp.MsgTimeExtension {
 			w.json = append(at.AppendFormat(append(w.json, '"'), time.RFC3339Nano), '"')
 		} else { // another extension, or a map or an array as a key
 			w.hex(encoded)
