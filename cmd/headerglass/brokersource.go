@@ -88,8 +88,8 @@ func (f *brokerSource) named() int {
 // endless reports whether the source is a copy, which has no end.
 func (f *brokerSource) endless() bool { return f.Exchange != "" || f.Traffic }
 
-// incompleteTraffic is incomplete for all traffic, whose ordinary end is an interrupt.
-func incompleteTraffic(ctx context.Context, stderr io.Writer, covered sources.Coverage) error {
+// incompleteCopy is incomplete for an exchange or all traffic, whose ordinary end is an interrupt.
+func incompleteCopy(ctx context.Context, stderr io.Writer, covered sources.Coverage) error {
 	return incomplete(context.WithoutCancel(ctx), stderr, covered, brokerAdvice(covered))
 }
 

@@ -87,17 +87,14 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, q sources.Query) error {
 	const largestSeq = 999_999_999 // it is unknown, and decides how wide the numbers in a zip's names are
 	var covered sources.Coverage
-	var unsearched *string // nil for an exchange, which has no end to fall short of
-	if c.Exchange == "" {
-		unsearched = new(string)
-	}
+	var unsearched string
 	var cut answer.CutBodies
-	written, endless := 0, c.endless()
+	written := 0
 	a := answer.Answer{Question: answer.Question{Query: q}}
 	if err := c.write(std, func(w io.Writer) error {
 		file, err := f.Begin(w, export.Selection{
 			Filter: q.Filter, Dialect: q.Dialect, DialectOf: a.DialectOf, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
-			Late: unsearched, Sourced: c.several(), Sources: func() []string { return c.sourceNames },
+			Late: &unsearched, Sourced: c.several(), Sources: func() []string { return c.sourceNames },
 		})
 		if err != nil {
 			return err
@@ -109,13 +106,11 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 			cut.Add(f, m)
 			return file.Write(m)
 		}
-		if covered, err = c.read(ctx, std, c.contract, endless, a.Add); err != nil {
+		if covered, err = c.read(ctx, std, c.contract, c.endless(), a.Add); err != nil {
 			return err
 		}
 		covered = a.Narrowed(covered)
-		if unsearched != nil {
-			*unsearched = covered.Remark()
-		}
+		unsearched = covered.Remark()
 		return file.Close()
 	}); err != nil {
 		return err
@@ -123,11 +118,8 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	c.wrote(std, plural.Of(written, "message"))
 	cut.Warn(std.err, brokerBodyHint)
 	printHints(std.err, a.Hints(covered), written == 0)
-	if c.Traffic {
-		return incompleteTraffic(ctx, std.err, covered)
-	}
-	if endless {
-		return nil
+	if c.endless() {
+		return incompleteCopy(ctx, std.err, covered)
 	}
 	return incomplete(ctx, std.err, covered, brokerAdvice(covered))
 }
@@ -156,8 +148,9 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	}
 	hints := view.Hints(ctx, q, sources.Outcome{Matched: over.Count > 0})
 	untimed := view.Untimed(ctx, q)
-	selected.Incomplete = view.CoverageOf(q).WithTruncated(limited).WithUntimed(untimed).Remark()
-	var covered sources.Coverage
+	covered := view.CoverageOf(q).WithTruncated(limited).WithUntimed(untimed)
+	unsearched := covered.Remark()
+	selected.Late = &unsearched // a history finds its damage only as it is read
 	if err := c.write(std, func(w io.Writer) error {
 		defer end() // the output may be one of the inputs, and Windows does not replace an open file
 		bar := newProgress(unscrubbed(std.err), selected.Count, "writing")
@@ -185,6 +178,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 			return fmt.Errorf("%s could not be read", plural.Of(selected.Count-n, "message"))
 		}
 		covered = view.CoverageOf(q).WithTruncated(limited).WithUntimed(untimed)
+		unsearched = covered.Remark()
 		return file.Close()
 	}); err != nil {
 		return err

@@ -212,8 +212,8 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err != nil {
 		return unlessClosedPipe(err)
 	}
-	if c.Traffic && ctx.Err() != nil {
-		return incompleteTraffic(ctx, std.err, covered)
+	if c.endless() && ctx.Err() != nil {
+		return incompleteCopy(ctx, std.err, covered)
 	}
 	if c.Follow && ctx.Err() != nil {
 		return nil

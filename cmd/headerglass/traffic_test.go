@@ -13,8 +13,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// interruptTraffic runs a command with --traffic, and interrupts it once it has printed a message.
-func (a *actingOn) interruptTraffic(args ...string) (code int, out string) {
+// interruptCopy runs a command that has no end, and interrupts it once it has printed a message.
+func (a *actingOn) interruptCopy(args ...string) (code int, out string) {
 	a.t.Helper()
 	ctx, interrupt := context.WithCancel(a.t.Context())
 	defer interrupt()
@@ -22,7 +22,7 @@ func (a *actingOn) interruptTraffic(args ...string) (code int, out string) {
 	printed, stdout := io.Pipe()
 	ended := make(chan int, 1)
 	go func() {
-		args = append(args, "--traffic", "--amqp", a.url, "--management", a.management)
+		args = append(args, "--amqp", a.url, "--management", a.management)
 		ended <- run(ctx, args, stdio{strings.NewReader(""), stdout, io.Discard, testEnv()})
 		_ = stdout.Close()
 	}()
@@ -53,10 +53,10 @@ func TestNodeCommandsSayWhetherTrafficIsComplete(t *testing.T) {
 			a.node.TraceOn(t, a.vhost)
 		}
 
-		if code, _ := a.interruptTraffic("query"); code != want {
+		if code, _ := a.interruptCopy("query", "--traffic"); code != want {
 			t.Errorf("query exits with %d, want %d", code, want)
 		}
-		code, exported := a.interruptTraffic("export", "--out", "-", "--format", "jsonl")
+		code, exported := a.interruptCopy("export", "--traffic", "--out", "-", "--format", "jsonl")
 		file := writeFile(t, filepath.Join(t.TempDir(), "traffic.jsonl"), exported)
 		if ofFile, _, _ := runCLI(t, "", "query", file, "--count"); code != want || ofFile != want {
 			t.Errorf("export exits with %d, and a query of its file with %d, want %d", code, ofFile, want)

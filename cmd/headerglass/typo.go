@@ -35,4 +35,3 @@ func findTypo(ctx context.Context, x exploration) error {
 	}
 	return err
 }
-

@@ -210,6 +210,8 @@ type History struct {
 	// included.
 	Damage []string
 	Lost   uint64
+	// LastGap is until when the copy of an exchange, or of all traffic, has missed messages. It is zero if it never has.
+	LastGap time.Time
 	// Unindexed counts the messages whose segment files have no index yet, so that some queries scan them.
 	Unindexed uint64
 }

@@ -29,7 +29,7 @@ func (s Status) StillMisses() bool {
 		now.EverLeftOut = false
 		s.Copying = &now
 	}
-	return s.Unseen().Missed && s.MissedEarlier() == 0 && !s.OnlyMissedEarlier
+	return s.WithoutLastGap().Unseen().Missed && s.MissedEarlier() == 0 && !s.OnlyMissedEarlier
 }
 
 // AwaitsConsent reports whether nothing is read before AcceptCount. A copy runs while its backlog waits for that.

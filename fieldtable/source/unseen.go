@@ -1,5 +1,7 @@
 package source
 
+import "time"
+
 // Unseen is what the stored messages of a source lack. The coverage of every answer and page is derived from it. The
 // zero value says that they lack nothing.
 type Unseen struct {
@@ -58,7 +60,7 @@ func (s Status) Unseen() Unseen {
 		Stream:         s.Behind,
 		Shared:         holds && s.Consumers > 0,
 		Sampled:        s.OnlySamples(),
-		Missed:         (s.History != nil && s.History.Lost > 0) || s.Undeliverable > 0 || s.PartialCopy(),
+		Missed:         s.History.lacksMessages() || s.Undeliverable > 0 || s.PartialCopy(),
 		Undecoded:      s.Relay != nil && s.Relay.Gaps > 0,
 		Delayed:        s.DelayedRetry,
 		Export:         s.PartialExport,
@@ -110,4 +112,16 @@ func (u *Unseen) Add(other Unseen) {
 	u.Bypassed = u.Bypassed || other.Bypassed
 	u.Unverified = u.Unverified || other.Unverified
 	u.TakenMeanwhile = u.TakenMeanwhile || other.TakenMeanwhile
+}
+
+func (h *History) lacksMessages() bool { return h != nil && (h.Lost > 0 || !h.LastGap.IsZero()) }
+
+// WithoutLastGap returns the status for a question that does not reach back to History.LastGap.
+func (s Status) WithoutLastGap() Status {
+	if s.History != nil {
+		since := *s.History
+		since.LastGap = time.Time{}
+		s.History = &since
+	}
+	return s
 }

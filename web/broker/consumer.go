@@ -140,7 +140,6 @@ func newConsumer(cfg Config) (*Consumer, error) {
 	} else if err := c.restore(); err != nil {
 		return nil, configError(err)
 	}
-	c.copyHistory.resumed = cfg.Archive.Snapshot().Last() > 0
 	c.counts.offset.Store(-1)
 	c.status = newTracker(c)
 	return c, nil

@@ -51,6 +51,9 @@ type copier struct {
 	question   string // the risks for which the plan is withheld
 	history    *copyHistory
 	earlier    copyHistory // as the session found it
+	resumes    bool        // the session has found messages, and has not recorded the gap after them yet
+
+	arrivedAtCount atomic.Uint64 // the sink's, when the queue was last counted
 
 	tracedSince time.Time // as in source.AllTraffic
 	throttle    throttleWatch
@@ -62,6 +65,7 @@ func (s *session) gatherCopy() *Error {
 	k := &copier{
 		s: s, cfg: &c.cfg, facts: s.facts, bound: map[copyplan.ID]*copyplan.Binding{},
 		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory,
+		resumes: c.cfg.Archive.Snapshot().Last() > 0,
 	}
 	k.facts.Queue = preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit}
 	k.learn(s.managed)

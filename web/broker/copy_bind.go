@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -219,6 +220,7 @@ func (k *copier) unbindExcept(ctx context.Context, keep copyplan.Plan) (removed 
 }
 
 // forgetLostBindings notices bindings that the broker has removed, as when an exchange is deleted and declared again.
+// Whatever they matched since the last check was missed.
 func (k *copier) forgetLostBindings(listed []management.Binding) {
 	if listed == nil {
 		return
@@ -228,7 +230,11 @@ func (k *copier) forgetLostBindings(listed []management.Binding) {
 	for _, b := range listed {
 		present[[2]string{b.Source, b.Key}] = true
 	}
+	before := len(k.bound)
 	maps.DeleteFunc(k.bound, func(id copyplan.ID, _ *copyplan.Binding) bool { return !present[[2]string{id.Exchange, id.Key}] })
+	if len(k.bound) < before {
+		k.suspendedAt = cmp.Or(k.suspendedAt, k.checkedAt)
+	}
 }
 
 // backlog counts the ready messages of the copy's queue. All others have arrived, or were dropped, when it returns.
@@ -303,6 +309,7 @@ func (k *copier) awaitBacklog() {
 		if err != nil || ready == 0 {
 			return
 		}
+		k.judgeBacklog(ready)
 
 		select {
 		case <-ctx.Done():

@@ -17,8 +17,6 @@ type copyHistory struct {
 	diverted string // a note
 	// leftOut is set once a routed copy has run, and so has missed messages.
 	leftOut bool
-	// resumed is set if the archive has messages of an earlier run. Nothing records what that one left out.
-	resumed bool
 
 	failedDeclares int          // of a durable queue, in a row
 	beganAgain     bool         // the last session has ended for a safer kind of queue
@@ -88,8 +86,37 @@ func (k *copier) report() {
 
 	// Until a message is stored, the source has as good as just begun.
 	k.history.leftOut = r.LeftOut != nil || (k.history.leftOut && k.s.c.counts.stored.Load() > 0)
-	r.EverLeftOut = k.history.leftOut || (k.history.resumed && (k.cfg.AllTraffic || k.cfg.mayRoute()))
+	r.EverLeftOut = k.history.leftOut
 	k.s.c.status.copying(&r)
+	k.recordGap(r.LeftOut != nil || r.Skipped > 0)
+}
+
+// recordGap lets the history of an exchange, or of all traffic, tell later what it lacks.
+func (k *copier) recordGap(leavesOut bool) {
+	if k.cfg.History == nil || k.cfg.copiesQueue() {
+		return
+	}
+
+	ended := k.s.c.status.missedUntil()
+	if k.resumes { // nothing was copied between the last session, or the last run, and this one
+		ended = k.s.c.now()
+	}
+	if err := k.cfg.History.RecordGap(ended, leavesOut); err != nil {
+		k.cfg.Logger.Warn("the history cannot record that the copy has missed messages", "error", err)
+	}
+	k.resumes = false
+}
+
+// missedUntil returns the end of the latest gap or overflow, or the zero time.
+func (t *tracker) missedUntil() time.Time {
+	ended := t.gapEndedAt()
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.copyLostAt.After(ended) {
+		return t.copyLostAt
+	}
+	return ended
 }
 
 func (k *copier) reportQueue(r *copyReport) {

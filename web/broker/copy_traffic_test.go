@@ -60,6 +60,26 @@ func TestNodeCompatAllTrafficWithoutTracing(t *testing.T) {
 	c.untilCopyParts(t, "")
 }
 
+func TestNodeCompatAllTrafficLeavesAnAutoDeleteExchangeAlone(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.exchange(t, "events", "topic", nil, "billing", "order.*")
+	must(t, c.ExchangeDeclare("ticks", "fanout", false, true, false, false, nil))
+	must(t, c.QueueBind("billing", "", "ticks", false, nil))
+
+	r := run(t, c.allTraffic())
+	r.untilLeftOut(t, `exchange "ticks" is auto-delete`)
+	c.sendMandatory(t, "ticks", "", nil)
+	c.sendMandatory(t, "events", "order.new", nil)
+	r.untilBodies(t, "events order.new")
+
+	// A binding of ours would keep the exchange now, and delete it later, when the application has declared it again.
+	must(t, c.QueueUnbind("billing", "", "ticks", nil))
+	must(t, c.ExchangeDeclare("ticks", "fanout", false, true, false, false, nil))
+	must(t, r.stop(t))
+	must(t, c.ExchangeDeclarePassive("ticks", "fanout", false, true, false, false, nil))
+}
+
 func TestNodeCompatAllTrafficWithTracingIsComplete(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)

@@ -84,6 +84,7 @@ func (s *session) observe(ctx context.Context) {
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
 			settled := s.c.cfg.Mode == source.Peek && end.settled(reading.PassCount{Ready: q.Messages, Others: others, Unanswered: late})
 			s.c.status.observed(observation{ready: q.Messages, others: others, deliveredBefore: held + acknowledged, settled: settled})
+			s.copier.judgeBacklog(unsigned(q.Messages))
 			tail.observe(s, q.Messages)
 			if empty.observe(s.sink, q.Messages, time.Now()) || (others > 0 && s.c.cfg.Mode == source.Drain) {
 				s.c.delivered.waiting.end()

@@ -54,6 +54,9 @@ type sink struct {
 	begun atomic.Bool
 	// earlierTags is added to each delivery's tag, since those of a new channel begin at 1.
 	earlierTags atomic.Uint64
+	// count asks the observer to count the queue, after so many deliveries unless that is 0.
+	count      chan struct{}
+	countEvery uint64
 	// arrived is the tag of the last delivery that arrived whole.
 	arrived atomic.Uint64
 	// stored is the tag of the last delivery that is dealt with: stored, or known to be. All before
@@ -105,6 +108,7 @@ type sink struct {
 func newSink(c *Consumer) *sink {
 	s := &sink{
 		now: c.now, counts: &c.counts, flow: c.flow,
+		count: c.scan.wake, countEvery: c.cfg.countEvery(),
 		wake: make(chan struct{}, 1), halt: make(chan *Error, 1),
 		brokenOff: &Error{
 			Kind: KindLost,
@@ -280,6 +284,9 @@ func (s *sink) End(uint16) {
 		return
 	}
 	defer s.arrived.Store(s.tag)
+	if s.countEvery > 0 && s.tag%s.countEvery == 0 {
+		notify(s.count)
+	}
 	s.endCheck()
 	if s.withheld.Load() {
 		s.drop()

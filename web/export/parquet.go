@@ -20,7 +20,7 @@ func parquetRows() Format {
 		Memory:     lake.Memory,
 		Copies:     lake.Copies,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
-			if s.Bulk && s.Late == nil {
+			if s.Bulk {
 				file, err := lake.NewBulkWriter(w, s.String())
 				return bulkWriter{file, s, writtenSources{}}, err
 			}
@@ -65,6 +65,7 @@ func (w bulkWriter) Write(m archive.Message) error {
 }
 
 func (w bulkWriter) Close() error {
+	w.SetAbout(w.selection.String())
 	if names := w.written.emptyJSON(w.selection); names != "" {
 		w.SetEmptySources(names)
 	}

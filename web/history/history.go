@@ -638,6 +638,7 @@ func (s *History) Stats() source.History {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	stats := s.stats
+	stats.LastGap = s.manifest.Gap.end()
 	if s.cfg.Index || s.readOnly {
 		stats.Unindexed = s.unindexedLocked()
 	}

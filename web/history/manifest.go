@@ -50,6 +50,7 @@ type manifest struct {
 	Dialect string  `json:"dialect,omitempty"`
 	Product string  `json:"product,omitempty"` // of the broker; decides the dialect "auto"
 	Runs    []run   `json:"runs"`              // by First
+	Gap     gap     `json:"gap,omitzero"`
 }
 
 // run describes consecutive messages that were stored with the same settings. It ends where the

@@ -107,6 +107,9 @@ func (w *BulkWriter) commit() (*parquet.ConcurrentRowGroupWriter, error) {
 	return g.rows, err
 }
 
+// SetAbout replaces what the file says is in it.
+func (w *BulkWriter) SetAbout(about string) { w.file.SetKeyValueMetadata(aboutKey, about) }
+
 // SetEmptySources sets About.EmptySources.
 func (w *BulkWriter) SetEmptySources(names string) {
 	w.file.SetKeyValueMetadata(emptySourcesKey, names)

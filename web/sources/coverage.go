@@ -134,6 +134,9 @@ func (v View) CoverageOf(q Query) Coverage {
 		s.Gaps = slices.DeleteFunc(slices.Clone(s.Gaps), func(g source.Gap) bool {
 			return !g.To.After(r.From) || (!r.To.IsZero() && !g.From.Before(r.To))
 		})
+		if s.History != nil && !q.From.Before(s.History.LastGap) { // no clock dates a message after its receipt
+			s = s.WithoutLastGap()
+		}
 		all.Add(sourceCoverage(&s, searched, evicted))
 	}
 	if v.lacksQueues() {

@@ -126,7 +126,7 @@ func summarizeTraffic(sum *source.Status, all []Named) {
 		}
 	}
 
-	sum.OnlyMissedEarlier = sum.Copying != nil && !slices.ContainsFunc(all, func(one Named) bool { return one.StillMisses() })
+	sum.OnlyMissedEarlier = !slices.ContainsFunc(all, func(one Named) bool { return one.StillMisses() })
 
 	if len(sampled) > 0 {
 		sum.Notes = append(sum.Notes, "Only a sample is shown of: "+strings.Join(sampled, ", ")+".")

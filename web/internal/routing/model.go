@@ -39,6 +39,8 @@ type Exchange struct {
 	Name, Type string
 	// Alternates has the alternate exchange under each policy that may apply. It is nil if that is unknown.
 	Alternates []Name
+	// AutoDelete marks an exchange that the broker deletes with its last binding.
+	AutoDelete bool
 	// ForRedrives marks an exchange of headerglass's own, which brings its queue no new routing keys.
 	ForRedrives bool
 	// Delays marks a delayed-message exchange, which confirms a message before it routes it.

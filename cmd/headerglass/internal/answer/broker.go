@@ -90,7 +90,8 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 		r.Counted(status.Stored)
 	}
 	covered := coverageAtEnd(status)
-	if !b.finished.Load() && !cfg.AllTraffic && covered.Why != sources.ShortWindow {
+	endless := cfg.AllTraffic || cfg.Exchange != ""
+	if !b.finished.Load() && !endless && covered.Why != sources.ShortWindow {
 		covered.Why, covered.TotalKnown = sources.ShortWindow, false
 	}
 	return covered, err

@@ -87,8 +87,12 @@ func (p Plan) Firehose() (firehose *Binding, copies Plan) {
 	return nil, p
 }
 
-// unacceptedRisk says why a copy could take messages from others once an application's binding is removed, or returns "".
+// unacceptedRisk says what harm a copy could do once an application's binding is removed, or returns "".
 func unacceptedRisk(exchange string, accepted []source.Risk, m management.Facts, b source.Broker) string {
+	if x, _ := m.Topology.Routes().Exchange(exchange); x.AutoDelete && !slices.Contains(accepted, source.RiskAutoDelete) {
+		return fmt.Sprintf("exchange %q is auto-delete, and could end with the copy", exchange)
+	}
+
 	if !slices.Contains(accepted, source.RiskAlternate) {
 		switch alternate := m.AlternateUpstream(exchange, b); {
 		case alternate.Answer == routing.Unknown:

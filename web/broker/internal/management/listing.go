@@ -83,7 +83,9 @@ func (m *Client) RoutingModel(ctx context.Context, vhost string, known Listing) 
 func (m *Client) completeListing(ctx context.Context, vhost string, l *Listing) error {
 	var asking sync.WaitGroup
 	var exchanges, bindings, queues error
-	asking.Go(func() { exchanges = fillList(ctx, m, &l.Exchanges, "exchanges", vhost, "name,type,arguments") })
+	asking.Go(func() {
+		exchanges = fillList(ctx, m, &l.Exchanges, "exchanges", vhost, "name,type,arguments,auto_delete")
+	})
 	asking.Go(func() { bindings = fillList(ctx, m, &l.bindings, "bindings", vhost, "") })
 	asking.Go(func() {
 		queues = fillList(ctx, m, &l.Queues, "queues", vhost, "name,type,arguments,exclusive,auto_delete")
@@ -194,6 +196,7 @@ func (l *Listing) exchange(x *Exchange) routing.Exchange {
 		Name:        x.Name,
 		Type:        x.routingType(),
 		Alternates:  l.alternates(x),
+		AutoDelete:  x.AutoDelete,
 		Delays:      x.Type == "x-delayed-message",
 		ForRedrives: strings.HasPrefix(x.Name, OwnExchangePrefix),
 	}

@@ -146,7 +146,8 @@ func (s *Snapshot) takeBindings(ctx context.Context, api *Client, all []Binding)
 			q.err = api.Get(ctx, nil, &own, api.describe("queue", name), "queues", api.Dialer.VHost(), name, "bindings")
 			all = append(all, own...)
 			if q.err == nil && slices.ContainsFunc(own, func(b Binding) bool { return IsCopyName(b.Source) }) {
-				all = append(all, api.inletBindings(ctx, name)...)
+				own, q.err = api.inletBindings(ctx, name)
+				all = append(all, own...)
 			}
 		}
 		if q.err == nil {
@@ -163,10 +164,13 @@ func (s *Snapshot) takeBindings(ctx context.Context, api *Client, all []Binding)
 	return slices.DeleteFunc(watched, func(b Binding) bool { return IsCopyName(b.Source) })
 }
 
-// inletBindings returns none after an error. They then count as lost, and are made again.
-func (m *Client) inletBindings(ctx context.Context, queue string) (list []Binding) {
-	_ = m.Get(ctx, nil, &list, "the exchange", "exchanges", m.Dialer.VHost(), queue+InletSuffix, "bindings", "destination")
-	return list
+// inletBindings returns none if the inlet has been deleted.
+func (m *Client) inletBindings(ctx context.Context, queue string) (list []Binding, err error) {
+	err = m.Get(ctx, nil, &list, "the exchange", "exchanges", m.Dialer.VHost(), queue+InletSuffix, "bindings", "destination")
+	if _, deleted := errors.AsType[NotListedError](err); deleted {
+		return nil, nil
+	}
+	return list, err
 }
 
 func (s *Snapshot) takeExchanges(ctx context.Context, api *Client) {
