@@ -16,6 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 )
@@ -73,6 +74,7 @@ type restoreCmd struct {
 // Run sends messages back to where they failed.
 func (c *redriveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, line commandLine) error {
 	c.line = line
+	c.forgetInheritedLoss(kctx)
 	if c.DeadLetters {
 		if typed(kctx, "queue", "to") {
 			return usageError{"--dead-letters sends the messages of every dead-letter queue to their origins, so it excludes --queue and --to"}
@@ -90,7 +92,8 @@ func (c *redriveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, lin
 }
 
 // Run moves messages to another queue.
-func (c *moveCmd) Run(ctx context.Context, std stdio) error {
+func (c *moveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	c.forgetInheritedLoss(kctx)
 	return c.take(ctx, std, action.Request{Verb: action.Move, To: c.To})
 }
 
@@ -100,7 +103,8 @@ func (c *deleteCmd) Run(ctx context.Context, std stdio) error {
 }
 
 // Run puts the originals of an action back.
-func (c *restoreCmd) Run(ctx context.Context, std stdio) error {
+func (c *restoreCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	c.forgetInheritedLoss(kctx)
 	r := action.Request{Verb: action.Restore, ID: c.ID, SameBroker: c.SameBroker}
 	return c.act(ctx, std, r, func(cfg broker.Config, r action.Request) (action.Report, error) {
 		var parts []action.Part
@@ -156,6 +160,13 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		}
 		return action.RunAll(ctx, r, parts)
 	})
+}
+
+// forgetInheritedLoss ignores the loss in HEADERGLASS_ACCEPT, which is that of a drain.
+func (f *actionFlags) forgetInheritedLoss(kctx *kong.Context) {
+	if !typed(kctx, "accept") {
+		f.Accept = source.RiskLoss.RemovedFrom(f.Accept)
+	}
 }
 
 func opener(cfg broker.Config, queue string) func(context.Context) (action.Broker, string, error) {

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -45,7 +46,7 @@ func (a *actingOn) workSlowly(queue string, interval time.Duration) (finish func
 	}
 }
 
-func TestNodeCompatAHiddenLimitCostsATwentiethAtMost(t *testing.T) {
+func TestNodeCompatAHiddenLimitLosesNothingBesideAWorker(t *testing.T) {
 	t.Parallel()
 	const (
 		limit   = 100
@@ -56,18 +57,16 @@ func TestNodeCompatAHiddenLimitCostsATwentiethAtMost(t *testing.T) {
 	sized := func(m *amqp.Publishing) { m.Body = make([]byte, size) }
 
 	for name, tt := range map[string]struct {
-		kind                        string
-		policy                      map[string]any
-		worker, restricted, publish bool
-		mostLost                    int
+		kind                string
+		policy              map[string]any
+		restricted, publish bool
 	}{
-		"classic":           {kind: "classic", policy: map[string]any{"max-length": limit}, worker: true, mostLost: 5},
-		"quorum":            {kind: "quorum", policy: map[string]any{"max-length": limit}, worker: true, mostLost: 5},
-		"bytes":             {kind: "classic", policy: map[string]any{"max-length-bytes": limit * size}, worker: true, mostLost: 5},
-		"no worker":         {kind: "classic", policy: map[string]any{"max-length": limit}, mostLost: 5},
-		"without configure": {kind: "classic", policy: map[string]any{"max-length": limit}, worker: true, restricted: true, mostLost: 5},
-		"publish --to":      {kind: "classic", policy: map[string]any{"max-length": limit}, worker: true, publish: true, mostLost: 5},
-		"reject-publish":    {kind: "classic", policy: map[string]any{"max-length": limit, "overflow": "reject-publish"}, worker: true},
+		"classic":           {kind: "classic", policy: map[string]any{"max-length": limit}},
+		"quorum":            {kind: "quorum", policy: map[string]any{"max-length": limit}},
+		"bytes":             {kind: "classic", policy: map[string]any{"max-length-bytes": limit * size}},
+		"without configure": {kind: "classic", policy: map[string]any{"max-length": limit}, restricted: true},
+		"publish --to":      {kind: "classic", policy: map[string]any{"max-length": limit}, publish: true},
+		"reject-publish":    {kind: "classic", policy: map[string]any{"max-length": limit, "overflow": "reject-publish"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -76,30 +75,132 @@ func TestNodeCompatAHiddenLimitCostsATwentiethAtMost(t *testing.T) {
 			a.filled("jobs", amqp.Table{"x-queue-type": tt.kind}, waiting, sized)
 			a.filled("dlq", nil, moved, sized)
 
-			finish := func() int { return 0 }
-			if tt.worker {
-				finish = a.workSlowly("jobs", 100*time.Millisecond)
+			flags := "|--management|off"
+			if tt.restricted {
+				_, flags = a.limitedUser("^$", ".*")
+				flags += "|--accept|bcc"
 			}
+			finish := a.workSlowly("jobs", 20*time.Millisecond)
+
+			if tt.publish {
+				a.publishTo(exitOK, "jobs", a.numberedFile(moved, "jobs")+flags, "200 messages confirmed", "at the worker's pace")
+			} else {
+				a.act(exitOK, "move", "--queue|dlq|--all|--to|jobs"+flags, "200 messages moved", "at the worker's pace", "--accept loss")
+				a.untilWaiting(t, "dlq", 0)
+			}
+			a.untilWaiting(t, "jobs", waiting+moved-finish())
+		})
+	}
+}
+
+func TestNodeLimitsBesideWorkersOfEveryRhythm(t *testing.T) {
+	testtier.Exhaustive(t)
+	t.Parallel()
+	for _, limit := range []int{30, 100, 1000} {
+		for name, w := range map[string]struct {
+			batch int
+			pause time.Duration
+		}{"fast": {1, 0}, "slow": {1, 10 * time.Millisecond}, "batching": {10, 50 * time.Millisecond}} {
+			t.Run(fmt.Sprint(name, limit), func(t *testing.T) {
+				t.Parallel()
+				const moved = 200
+				waiting := limit - 10
+				a := startActing(t, sharedNode.Node(t))
+				a.limitByPolicy("jobs", map[string]any{"max-length": limit, "dead-letter-exchange": "", "dead-letter-routing-key": "dropped"})
+				a.queue("dropped", nil)
+				a.filled("jobs", nil, waiting)
+				a.filled("dlq", nil, moved)
+				a.workInBatches("jobs", w.batch, w.pause)
+
+				a.act(exitOK, "move", "--queue|dlq|--all|--to|jobs|--management|off", "200 messages moved")
+				a.untilWaiting(t, "dlq", 0)
+				if dropped := a.waitingIn(t, "dropped"); dropped > 0 {
+					t.Errorf("%d jobs were dropped", dropped)
+				}
+			})
+		}
+	}
+}
+
+func TestNodeCompatAHiddenLimitWithoutAWorkerEndsAtTheFirstDrop(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		limit, waiting, moved, mostLost int
+		restricted                      bool
+	}{
+		"nearly full":                   {limit: 100, waiting: 90, moved: 200, mostLost: 3},
+		"a low limit":                   {limit: 10, moved: 30, mostLost: 6},
+		"a low limit without configure": {limit: 10, moved: 30, mostLost: 6, restricted: true},
+		"with the last message":         {limit: 10, moved: 11, mostLost: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			a.limitByPolicy("jobs", map[string]any{"max-length": tt.limit})
+			a.filled("jobs", nil, tt.waiting)
+			a.filled("dlq", nil, tt.moved)
 			flags := "|--management|off"
 			if tt.restricted {
 				_, flags = a.limitedUser("^$", ".*")
 				flags += "|--accept|bcc"
 			}
 
-			var sent int
-			if tt.publish {
-				said := a.publishTo(exitFailed, "jobs", a.numberedFile(moved, "jobs")+flags, "did not grow beyond")
-				sent = reportedCount(t, said, `(\d+) messages confirmed`)
-			} else {
-				sent = reportedCount(t, a.act(exitFailed, "move", "--queue|dlq|--all|--to|jobs"+flags), `(\d+) messages moved`)
-				a.untilWaiting(t, "dlq", moved-sent)
+			said := a.act(exitFailed, "move", "--queue|dlq|--all|--to|jobs"+flags, "may have dropped them")
+			sent := reportedCount(t, said, `(\d+) messages moved`)
+			a.untilWaiting(t, "dlq", tt.moved-sent)
+			if lost := tt.waiting + sent - a.waitingIn(t, "jobs"); lost > tt.mostLost {
+				t.Errorf("%d messages were dropped, want %d at most", lost, tt.mostLost)
 			}
+		})
+	}
+}
 
-			if tt.worker { // the job that it holds goes back when it leaves, and must not overflow the queue
-				eventual(t, "jobs has room", func() bool { return a.waitingIn(t, "jobs") < limit-1 })
+func TestNodeAStuckWorkerEndsTheSending(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.filled("jobs", nil, 1)
+	a.filled("dlq", nil, 50)
+	a.work("jobs", 1, func(*amqp.Channel, amqp.Delivery) {})
+	a.untilWaiting(t, "jobs", 0)
+
+	const move = "--queue|dlq|--all|--to|jobs|--management|off"
+	a.act(exitIncomplete, "move", move, "20 messages moved", "made no room for 30s", "--accept loss")
+	a.untilWaiting(t, "dlq", 30)
+
+	if said := a.act(exitOK, "move", move+"|--accept|loss", "30 messages moved"); strings.Contains(said, "pace") {
+		t.Errorf("got %s", said)
+	}
+	a.untilWaiting(t, "jobs", 50)
+}
+
+func TestNodeARedriveOutrunsAWorkerUntilADeadLetterArrives(t *testing.T) {
+	t.Parallel()
+	const failed = 300
+	for name, limit := range map[string]int{"no limit": 0, "a limit": 100} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			a.queue("dlq", nil)
+			a.filled("jobs", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dlq"}, failed)
+			a.take("jobs", failed, true)
+			a.untilWaiting(t, "dlq", failed)
+
+			interval := 300 * time.Millisecond
+			if limit > 0 {
+				a.limitByPolicy("jobs", map[string]any{"max-length": limit})
+				interval = 20 * time.Millisecond
 			}
-			least := waiting + sent - finish() - tt.mostLost
-			eventual(t, fmt.Sprintf("jobs has at least %d messages", least), func() bool { return a.waitingIn(t, "jobs") >= least })
+			finish := a.workSlowly("jobs", interval)
+
+			said := a.act(exitOK, "redrive", "--queue|dlq|--all|--management|off", "300 messages redriven")
+			handled := finish()
+			if strings.Contains(said, "pace") || (limit == 0 && handled > failed/2) {
+				t.Errorf("the worker has handled %d jobs meanwhile: %s", handled, said)
+			}
+			eventual(t, "every job is somewhere", func() bool { return a.waitingIn(t, "jobs")+a.waitingIn(t, "dlq")+handled == failed })
+			if back := a.waitingIn(t, "dlq"); back > limit/10 {
+				t.Errorf("%d jobs were dead-lettered", back)
+			}
 		})
 	}
 }
@@ -116,7 +217,7 @@ func TestNodeCompatATargetWithoutALimitGetsEverything(t *testing.T) {
 	t.Parallel()
 	const moved = 400
 	for _, kind := range []string{"classic", "quorum"} {
-		for worker, interval := range map[string]time.Duration{"slow": 100 * time.Millisecond, "fast": 0} {
+		for worker, interval := range map[string]time.Duration{"slow": 10 * time.Millisecond, "fast": 0} {
 			t.Run(kind+" "+worker, func(t *testing.T) {
 				t.Parallel()
 				a := startActing(t, sharedNode.Node(t))
@@ -124,7 +225,9 @@ func TestNodeCompatATargetWithoutALimitGetsEverything(t *testing.T) {
 				a.filled("dlq", nil, moved)
 				finish := a.workSlowly("jobs", interval)
 
-				a.act(exitOK, "move", "--queue|dlq|--all|--to|jobs|--management|off", "400 messages moved")
+				if said := a.act(exitOK, "move", "--queue|dlq|--all|--to|jobs|--management|off", "400 messages moved"); strings.Contains(said, "dropped") {
+					t.Errorf("got %s", said)
+				}
 				a.untilWaiting(t, "dlq", 0)
 				a.untilWaiting(t, "jobs", moved-finish())
 			})
@@ -163,7 +266,7 @@ func TestNodeABatchIsNotTakenForALimit(t *testing.T) {
 	}
 }
 
-// The messages run out before the budget does, and this user cannot rule out a stream.
+// This user cannot rule out a stream.
 func TestNodeAFewMessagesForAFullQueueFail(t *testing.T) {
 	t.Parallel()
 	const limit = 1000
@@ -173,7 +276,7 @@ func TestNodeAFewMessagesForAFullQueueFail(t *testing.T) {
 	a.filled("dlq", nil, 40)
 
 	_, flags := a.limitedUser("^$", ".*")
-	a.act(exitFailed, "move", "--queue|dlq|--all|--to|jobs|--accept|bcc"+flags, "did not grow beyond 1000")
+	a.act(exitFailed, "move", "--queue|dlq|--all|--to|jobs|--accept|bcc"+flags, "may have dropped them")
 }
 
 // A user without configure cannot tell a stream, whose count stands still for seconds, from a full queue.

@@ -221,6 +221,10 @@ func (c *publishCmd) Run(ctx context.Context, std stdio, line commandLine) error
 
 	left, err := publishAll(ctx, std, target)
 	printLines(std.out, c.offerRest(line, target, left, std.env))
+	if errors.Is(err, action.ErrStopped) {
+		_, _ = fmt.Fprintf(std.err, "headerglass: %v\n", err)
+		return exitCode(exitIncomplete)
+	}
 	return err
 }
 

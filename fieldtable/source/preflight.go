@@ -10,7 +10,7 @@ type Risk string
 
 // The risks that make a source refuse to read, or warn, unless the user accepts them.
 const (
-	RiskLoss            Risk = "loss"               // drain keeps removed messages in memory only, or publish overfills a queue
+	RiskLoss            Risk = "loss"               // drain keeps removed messages in memory only, or a send overfills a queue
 	RiskRedeliveryCount Risk = "redelivery-count"   // each peek counts toward a delivery limit
 	RiskUnknownLimit    Risk = "unknown-limit"      // that limit could not be determined
 	RiskLowLimit        Risk = "low-limit"          // a message is close to that limit
@@ -125,4 +125,9 @@ func (p Preflight) Harmless() bool {
 		}
 	}
 	return p.Verdict == Proceed
+}
+
+// RemovedFrom returns a copy of the accepted risks without r.
+func (r Risk) RemovedFrom(accepted []Risk) []Risk {
+	return slices.DeleteFunc(slices.Clone(accepted), func(other Risk) bool { return other == r })
 }

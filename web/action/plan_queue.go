@@ -83,6 +83,8 @@ type target struct {
 	furtherKeys []string
 	// deadLetterKeySeen is set if a message shows that the queue dead-letters with a key of its own.
 	deadLetterKeySeen bool
+	// deadLettersHere is set if the queue dead-letters into the one being read, as all of these messages show.
+	deadLettersHere bool
 }
 
 // Limits on what is counted by name, so that a publisher cannot make a plan of any size.
@@ -97,12 +99,13 @@ const (
 func (p *queuePlan) add(it *item, out *outgoing) *target {
 	t := p.byQueue[out.queue]
 	if t == nil {
-		t = &target{queue: out.queue, routes: map[address]*chosenRoute{}}
+		t = &target{queue: out.queue, routes: map[address]*chosenRoute{}, deadLettersHere: true}
 		p.byQueue[out.queue], p.targets = t, append(p.targets, t)
 	}
 	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.needs)
 	it.traits, t.expiring = traitsOf(out.header), t.expiring || expires(out.header)
 	t.deadLetterKeySeen = t.deadLetterKeySeen || (out.trail != nil && out.trail.rekeyedBy == t.queue)
+	t.deadLettersHere = t.deadLettersHere && out.trail.cameStraightFrom(t.queue)
 	a := address{exchange: out.exchange, key: out.key, keyRecorded: out.keyRecorded, keyIsOrigin: out.keyIsOrigin, needs: out.needs}
 	if out.key == t.queue {
 		a.exchange = ""

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -59,7 +60,8 @@ func (l *lookup) checkTargets(ctx context.Context, p *queuePlan, promised promis
 		if !t.facts.LimitKnown {
 			unchecked = append(unchecked, fmt.Sprintf("%q", t.queue))
 		}
-		p.Warnings = append(p.Warnings, t.risks()...)
+		l.confirmDeadLettering(ctx, t, p.Name)
+		p.Warnings = slices.Concat(p.Warnings, t.risks(), l.paceNotes(t))
 	}
 	if len(unchecked) > 0 {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("Could not check the length limit or TTL that a policy may set for %s without the management API. "+

@@ -271,6 +271,9 @@ func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func
 					t.halt = fmt.Sprintf("stopped at %s: %s", it.name, reason)
 					return
 				}
+				if p.gauge.outwaited != nil || ctx.Err() != nil {
+					return
+				}
 			}
 
 			p.gauge.sending(it)
@@ -288,7 +291,7 @@ func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func
 	})
 
 	p.awaitConfirms(context.WithoutCancel(ctx), fates, len(fates))
-	return cmp.Or(err, context.Cause(ctx))
+	return cmp.Or(err, context.Cause(ctx), p.gauge.outwaited)
 }
 
 // awaitConfirms waits for so many outcomes, and tells the gauge of those that are confirms.

@@ -41,15 +41,16 @@ type gauge struct {
 	// early is a count that was taken after the latest confirm, and with nothing sent since. It may be the zero Depth.
 	early Depth
 
-	// countedAt is when the latest count was asked for, and roundTrip the shortest time that one has taken.
-	countedAt time.Time
+	// roundTrip is the shortest time that a count has taken.
 	roundTrip time.Duration
-	// steps is nil unless the queue may drop messages unseen. stalled says that it has ended the sending.
-	steps   *stepper
-	stalled bool
+	// steps is nil unless the queue may drop messages unseen.
+	steps *stepper
+	// whileWaiting is called during a long wait for room, and outwaited is the error with which that has ended.
+	whileWaiting func()
+	outwaited    error
 }
 
-func newGauge(c *courier, t *target) *gauge { return &gauge{c: c, t: t} }
+func newGauge(c *courier, t *target) *gauge { return &gauge{c: c, t: t, whileWaiting: func() {}} }
 
 func (g *gauge) limited() bool { return roomOf(g.t.facts).limited() }
 
@@ -97,45 +98,50 @@ func (g *gauge) countDuring(ctx context.Context, work func()) Depth {
 }
 
 func (g *gauge) timeCount() (done func()) {
-	g.countedAt = time.Now()
+	began := time.Now()
 	return func() {
-		if took := time.Since(g.countedAt); g.roundTrip == 0 || took < g.roundTrip {
+		if took := time.Since(began); g.roundTrip == 0 || took < g.roundTrip {
 			g.roundTrip = took
 		}
 	}
 }
 
-// look returns why the message must not be sent, or "".
+// look returns why the message must not be sent, or "". Nor may it be sent once g.outwaited is set.
 func (g *gauge) look(ctx context.Context, it *item) (halt string) {
 	now := g.count(ctx)
 	if g.lookedAt.IsZero() {
 		g.base = now
-		g.beginSteps(now)
+		g.beginSteps(ctx, now)
 	} else {
 		g.observe(now)
 	}
-	g.consumed = g.consumed || now.Consumers > 0
 	defer func() { g.lookedAt = time.Now() }()
+
+	// As with the window, a queue that drops from the start is found out after one message.
+	step := max(g.confirmed, 1)
+	if g.steps != nil {
+		step, now = g.awaitStep(ctx, now, min(step, maxInFlight))
+	}
+	g.noteWorkers(now)
 	if g.drops(ctx, now) {
 		return fmt.Sprintf("it was not sent, since queue %q drops messages", g.t.queue)
 	}
-	if g.steps != nil {
-		now = g.awaitHeadroom(ctx, now)
-	}
-	if g.stalled {
-		return fmt.Sprintf("it was not sent, since queue %q seems to be full", g.t.queue)
+	if step == 0 {
+		return ""
 	}
 
-	// As with the window, a queue that drops from the start is found out after one message.
-	tried := max(g.confirmed, 1)
-	g.allowed = room{min(tried, maxInFlight), math.MaxInt64}
+	g.allowed = room{min(step, maxInFlight), math.MaxInt64}
 	if g.limited() {
 		halt = g.allowWithinLimit(ctx, now, it)
 	}
 	if g.steps != nil {
-		g.allowed.messages = min(g.allowed.messages, tried, g.steps.allowance())
+		g.allowed.messages = min(g.allowed.messages, step)
 	}
 	return halt
+}
+
+func (g *gauge) noteWorkers(now Depth) {
+	g.consumed = g.consumed || now.Consumers > 0 || (g.steps != nil && g.steps.worked)
 }
 
 // allowWithinLimit is look for a queue whose limit is known.
@@ -218,7 +224,10 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 		return nil
 	}
 	now := g.count(ctx)
-	g.observe(now)
+	if g.observe(now); g.steps != nil && !g.dropping && now.Counted {
+		now = g.countUntil(ctx, now, func() bool { return !g.steps.mayHaveDropped() })
+	}
+	g.noteWorkers(now)
 	want := g.base.Ready + g.confirmed
 	queue := g.t.queue
 	remark := func(format string, args ...any) {
@@ -233,11 +242,6 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	case g.drops(ctx, now):
 		remark("%s Nobody consumes from it, so it may have dropped them at a limit that could not be seen.", difference(queue, now.Ready, want))
 		return errTargetDrops
-	case g.stalled, g.endedFull(ctx, now):
-		remark("%s", g.stoppedGrowing())
-		return errTargetDrops
-	case g.steps != nil && (g.steps.stagnant() || g.steps.spent()):
-		remark("%s", g.stoppedGrowing())
 	case short > 0:
 		remark("%s It has no consumer, but a client may poll it with basic.get.", difference(queue, now.Ready, want))
 	case g.c.Verb != Restore, g.ofOneMessage:

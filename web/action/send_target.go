@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,6 +48,7 @@ type transfer struct {
 func newTransfer(c *courier, to *target) *transfer {
 	t := &transfer{c: c, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
 	t.gauge = newGauge(c, to)
+	t.gauge.whileWaiting = t.settle
 	t.later, t.items = t.items, nil
 	return t
 }
@@ -216,7 +218,7 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	}
-	return err
+	return cmp.Or(err, t.gauge.outwaited)
 }
 
 // goesAtOnce reports whether the next message waits for nothing. Only sending and collecting change the answer.
@@ -279,7 +281,7 @@ func (t *transfer) settleMany() {
 }
 
 func (t *transfer) goesOn(ctx context.Context) bool {
-	return ctx.Err() == nil && t.err == nil && t.halt == "" && !t.broken && !t.refused.Load()
+	return ctx.Err() == nil && t.err == nil && t.halt == "" && !t.broken && !t.refused.Load() && t.gauge.outwaited == nil
 }
 
 // fitsOneBatch reports whether all messages can be settled together at the end, within maxInFlight. A run's first

@@ -30,7 +30,7 @@ func (s *Supervisor) Sender(name string) (action.Sender, error) {
 	cfg.Logger = m.log
 	cfg.Version = s.cfg.Version
 	cfg.Name = "headerglass send"
-	router, err := broker.NewRouter(cfg)
+	router, err := routerForPage(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func (s *Supervisor) borrow(ctx context.Context, name string, consents func() bo
 			_ = m.lookOn()
 		}
 	}
-	router, err := broker.NewRouter(cfg)
+	router, err := routerForPage(cfg)
 	if err != nil {
 		return nil, "", nil, err
 	}
@@ -115,4 +115,10 @@ func journalInputs(dir string) (specs []Spec, err error) {
 		specs = append(specs, Spec{Name: id, Files: []string{files[id]}})
 	}
 	return specs, err
+}
+
+// routerForPage does not pass on the explorer's consent to loss, which is that of a drain.
+func routerForPage(cfg broker.Config) (*broker.Router, error) {
+	cfg.Accept = source.RiskLoss.RemovedFrom(cfg.Accept)
+	return broker.NewRouter(cfg)
 }
