@@ -39,10 +39,10 @@ func TestNodeCompatOneClickReadsAQuorumQueueOnce(t *testing.T) {
 				}
 			}
 
-			awaitStored(t, w.site, uint64(c.waiting))
+			sourcesWhen(t, w.site, "it has the waiting messages", func(s checkedSource) bool { return s.Stored == c.waiting })
 			for i := range 3 {
 				noError(t, a.ch.Publish("", "hello", false, false, amqp.Publishing{Headers: amqp.Table{"late": i}}))
-				awaitStored(t, w.site, uint64(c.waiting+i+1))
+				sourcesWhen(t, w.site, "it has the arrival", func(s checkedSource) bool { return s.Stored == c.waiting+i+1 })
 			}
 			end()
 

@@ -121,21 +121,6 @@ func TestNodeCompatKillingAPageNacksNothing(t *testing.T) {
 	eventually.Equal(t, time.Minute, "the worker's messages", worked.Load, confirmed.Load()+nacked.Load())
 }
 
-// leftOfCopies lists the queues and exchanges of copies.
-func leftOfCopies(t *testing.T, n *rabbittest.Node, vhost string) string {
-	var left []string
-	for _, kind := range []string{"queues", "exchanges"} {
-		var listed []struct{ Name string }
-		noError(t, n.API(http.MethodGet, kind+"/"+vhost+"?disable_stats=true&columns=name", nil, &listed))
-		for _, one := range listed {
-			if isCopyName(one.Name) {
-				left = append(left, one.Name)
-			}
-		}
-	}
-	return strings.Join(left, " ")
-}
-
 // applicationBindings returns those of a virtual host, without those of copies and of the default exchange.
 func applicationBindings(t *testing.T, n *rabbittest.Node, vhost string) (names []string) {
 	var listed []struct {

@@ -14,7 +14,7 @@ const headingOfEmpty = "No messages yet"
 func (s Status) noSource() Situation {
 	if s.Unseen().Unlisted {
 		return Situation{
-			Kind: NoSource, Heading: "No queue was read yet",
+			Kind: NoSource, Heading: "No queue was read yet", Line: s.CoverageWords(),
 			Sentence: "headerglass keeps searching for the queues, and shows their messages once it has read them.",
 		}
 	}

@@ -128,7 +128,8 @@ func TestHeadroomLosesOneStepAtMostBesideAPoller(t *testing.T) {
 	eachWorker(func(name string, worker cappedQueue) {
 		eachLimit(func(limit, waiting int64) {
 			q := worker
-			q.limit, q.ready, q.polls = limit, waiting, true
+			q.limit, q.ready = limit, waiting
+			q.polls = true
 
 			var h headroom
 			if sent, _ := q.receive(&h, 2000); sent != 2000 || q.dropped > max(limit/32, 1) {

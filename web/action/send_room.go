@@ -224,7 +224,8 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 		return nil
 	}
 	now := g.count(ctx)
-	if g.observe(now); g.steps != nil && !g.dropping && now.Counted {
+	g.observe(now)
+	if g.steps != nil && !g.dropping && now.Counted {
 		now = g.countUntil(ctx, now, func() bool { return !g.steps.mayHaveDropped() })
 	}
 	g.noteWorkers(now)

@@ -120,7 +120,8 @@ func (g *gauge) countStep(ctx context.Context, inFlight int, await func() bool, 
 		return
 	}
 
-	if g.early = glimpse; glimpse.Ready < s.ready+g.confirmed-s.observed {
+	g.early = glimpse
+	if glimpse.Ready < s.ready+g.confirmed-s.observed {
 		g.early = g.countDuring(ctx, meanwhile)
 	}
 }

@@ -170,7 +170,8 @@ func (w *nameWatch) offerExchange(ctx context.Context, missingSince time.Time) {
 
 func (w *nameWatch) describeExchange(ctx context.Context, name string, hasAPI bool) (x preflight.Exchange, described bool) {
 	var m management.Facts
-	if subject := (management.Subject{Exchange: name}); hasAPI {
+	if hasAPI {
+		subject := management.Subject{Exchange: name}
 		m = w.c.host.api.Ask(ctx, subject).Facts(subject)
 	}
 	broker := w.c.status.snapshot().Broker()

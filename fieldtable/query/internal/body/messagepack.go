@@ -65,7 +65,12 @@ func beginsWithExtension(b []byte) bool {
 
 // extensionType returns the type of the extension that b begins with. msgp does not tell its own types from the standard's.
 func extensionType(b []byte) (kind int8, ok bool) {
-	const ext8, ext32, fixext1, fixext16 = 0xc7, 0xc9, 0xd4, 0xd8
+	const (
+		ext8     = 0xc7
+		ext32    = 0xc9
+		fixext1  = 0xd4
+		fixext16 = 0xd8
+	)
 
 	var at int
 	switch {
