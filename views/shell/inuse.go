@@ -39,4 +39,3 @@ func (c conduct) withoutHolding(s source.Status) conduct {
 
 	return c
 }
-
