@@ -58,7 +58,7 @@ func TestNodeCompatOneClickReadsAQuorumQueueOnce(t *testing.T) {
 	}
 }
 
-func TestNodeAClickBeforeTheFirstMessageStarvesNoPoller(t *testing.T) {
+func TestNodeCompatAClickBeforeTheFirstMessageStarvesNoPoller(t *testing.T) {
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.queue("hello", amqp.Table{"x-queue-type": "quorum"})
