@@ -23,13 +23,19 @@ type headroom struct {
 	worked  bool
 	// missing counts the messages that the queue has confirmed, and that no count has shown since.
 	missing int64
+	// taken is set once a consumer or a falling count was seen. late is set while missing messages have all shown up.
+	taken, late bool
 }
 
 // observe takes the count after so many more messages were confirmed.
 func (h *headroom) observe(sent int64, now Depth) {
+	lacked := h.missing > 0
 	h.missing = max(h.missing+h.ready+sent-now.Ready, 0)
+	h.late = h.missing == 0 && (lacked || h.late)
+
+	h.taken = h.taken || now.Consumers > 0 || now.Ready < h.ready
 	emptied := now.Ready == 0 && h.missing > 0
-	h.worked = h.worked || now.Consumers > 0 || now.Ready < h.ready || emptied
+	h.worked = h.worked || h.taken || emptied
 
 	h.offered = max(h.offered, h.ready+sent)
 	h.ready = now.Ready
@@ -38,6 +44,10 @@ func (h *headroom) observe(sent int64, now Depth) {
 
 // mayHaveDropped reports whether messages are missing that no worker explains.
 func (h *headroom) mayHaveDropped() bool { return h.missing > 0 && !h.worked }
+
+// lags reports whether the count has caught up with all messages after it lacked some, as that of a stream does. Where
+// somebody takes messages, another publisher could cause the same.
+func (h *headroom) lags() bool { return h.late && !h.taken }
 
 // certain returns how many messages fit without a risk.
 func (h *headroom) certain() int64 { return max(h.peak, assumedRoom) - h.ready }

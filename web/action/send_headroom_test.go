@@ -171,3 +171,27 @@ func TestHeadroomFillsAQueueWithoutALimitOrAWorker(t *testing.T) {
 		t.Errorf("got %d messages in %d steps, want %d in %d at most", sent, steps, n, mostSteps)
 	}
 }
+
+func TestHeadroomTakesOnlyALateCountForAStream(t *testing.T) {
+	t.Parallel()
+	type count struct{ sent, ready, consumers int64 }
+	for name, tt := range map[string]struct {
+		counts []count
+		lags   bool
+	}{
+		"a stream":                       {[]count{{0, 150, 0}, {1, 150, 0}, {0, 151, 0}}, true},
+		"an empty stream":                {[]count{{0, 0, 0}, {20, 0, 0}, {20, 40, 0}}, true},
+		"a full queue":                   {[]count{{0, 150, 0}, {1, 150, 0}, {0, 150, 0}}, false},
+		"a job taken since the plan":     {[]count{{0, 90, 0}, {0, 89, 0}, {1, 90, 0}}, false},
+		"a poller and another publisher": {[]count{{0, 90, 0}, {0, 89, 0}, {0, 95, 0}}, false},
+		"a worker and another publisher": {[]count{{0, 0, 1}, {5, 4, 1}, {0, 30, 1}}, false},
+	} {
+		var h headroom
+		for _, c := range tt.counts {
+			h.observe(c.sent, Depth{Counted: true, Ready: c.ready, Consumers: c.consumers})
+		}
+		if h.lags() != tt.lags {
+			t.Errorf("%s: lags is %t", name, h.lags())
+		}
+	}
+}

@@ -27,9 +27,6 @@ type stepper struct {
 	*headroom
 	// observed is the gauge's count of confirms at the latest observation.
 	observed int64
-	// mayBeStream is set until the queue's type, or a count that falls, rules that out. lagged says that a count has
-	// lacked messages.
-	mayBeStream, lagged bool
 
 	// watches is set while a drop would show in the held queue, and nothing has arrived there. waiting is that queue's
 	// count at the start, without what we have requeued.
@@ -80,7 +77,7 @@ func (g *gauge) beginSteps(ctx context.Context, now Depth) {
 		g.c.learned[name] = &headroom{}
 		g.c.learned[name].observe(0, g.t.facts.Depth)
 	}
-	g.steps = &stepper{headroom: g.c.learned[name], mayBeStream: !g.t.facts.ExactDepth}
+	g.steps = &stepper{headroom: g.c.learned[name]}
 	g.steps.observe(0, now)
 
 	if h := g.c.holding; g.t.deadLettersHere && h != nil && !h.contended && h.read.Consumers == 0 {
@@ -97,7 +94,6 @@ func (g *gauge) waitingHere(ctx context.Context) (_ int64, counted bool) {
 // observe takes the latest count, for which nothing was in flight.
 func (g *gauge) observe(now Depth) {
 	if s := g.steps; s != nil && now.Counted {
-		s.mayBeStream = s.mayBeStream && now.Ready >= s.ready
 		s.observe(g.confirmed-s.observed, now)
 		s.observed = g.confirmed
 	}
@@ -156,7 +152,6 @@ func (g *gauge) countUntil(ctx context.Context, now Depth, done func() bool) Dep
 	const firstPause, longestPause = 2 * time.Millisecond, 50 * time.Millisecond
 
 	s := g.steps
-	s.lagged = s.lagged || s.missing > 0
 	if done() {
 		return now
 	}
@@ -164,12 +159,12 @@ func (g *gauge) countUntil(ctx context.Context, now Depth, done func() bool) Dep
 	began := time.Now()
 	for pause := firstPause; ; pause = min(pause*3/2, longestPause) {
 		switch waited := time.Since(began); {
-		case g.hasCaughtUp(now):
+		case s.lags() && !g.t.facts.ExactDepth:
 			g.steps = nil
 			return now
 		case done():
 			return now
-		case s.mayHaveDropped() && waited > s.timeToShow():
+		case s.mayHaveDropped() && waited > g.timeToShow():
 			g.dropping = true
 			return now
 		case waited > longestWait:
@@ -188,14 +183,9 @@ func (g *gauge) countUntil(ctx context.Context, now Depth, done func() bool) Dep
 	}
 }
 
-// hasCaughtUp reports whether the count has lagged, and now has every message, as that of a stream does.
-func (g *gauge) hasCaughtUp(now Depth) bool {
-	return g.steps.mayBeStream && g.steps.lagged && now.Counted && now.Ready >= g.base.Ready+g.confirmed
-}
-
 // timeToShow is how long missing messages may still turn out to be a stream's, or a polling worker's.
-func (s *stepper) timeToShow() time.Duration {
-	if s.mayBeStream {
+func (g *gauge) timeToShow() time.Duration {
+	if !g.t.facts.ExactDepth {
 		return streamLag
 	}
 	return pollerPause
