@@ -105,7 +105,7 @@ func keysSentence(offer *CopyOffer) string {
 	return "A direct exchange has no wildcard, so the field has the keys that its queues use now."
 }
 
-// copySteps has the field of keys first where there is no wildcard, or the user has chosen keys before.
+// copySteps lists the input for binding keys first if the exchange has no wildcard, or the user has already chosen keys.
 func copySteps(offer *CopyOffer, rights Rights) []Step {
 	if refusal := cmp.Or(offer.Refusal, rights.CopyRefusal); refusal != "" {
 		return []Step{{Cost: refusal}}

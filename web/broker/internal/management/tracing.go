@@ -57,7 +57,7 @@ type tracingClaim struct {
 	logs []string
 
 	mu sync.Mutex
-	// from is when tracing is certain to have been on. It is zero while there is no claim.
+	// from is when tracing is certain to have been on. It is zero unless we have switched it on.
 	from time.Time
 }
 
