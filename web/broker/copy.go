@@ -57,6 +57,7 @@ type copier struct {
 
 	tracedSince time.Time // as in source.AllTraffic
 	throttle    throttleWatch
+	partition   partitionWatch
 }
 
 // gatherCopy learns the facts, declares the copy's queue and plans its bindings. The queue gets no message until start.

@@ -44,7 +44,10 @@ func (k *copier) watch(ctx context.Context) {
 		var probe existenceProbe
 		for snapshot := watch.Next(ctx, requests.wake); snapshot != nil; snapshot = watch.Next(ctx, requests.wake) {
 			requests.take()
-			e := k.recheck(ctx, snapshot, &probe)
+			e := k.checkPartition(ctx, snapshot.Nodes())
+			if e == nil {
+				e = k.recheck(ctx, snapshot, &probe)
+			}
 			if e == nil {
 				e = k.checkThrottling(snapshot.Stats(k.s.queue))
 			}

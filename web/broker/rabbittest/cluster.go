@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"strconv"
 	"sync"
+	"testing"
 )
 
 // Cluster is several nodes that know each other. They register with an epmd of the cluster's own,
@@ -110,3 +111,20 @@ func (c *Cluster) Named(name string) *Node {
 
 // Runs reports whether the node was not killed.
 func (n *Node) Runs() bool { return n.processes != nil }
+
+// CutOff separates a node from the others, while clients still reach all of them. Erlang refuses the connection of a
+// node that has another cookie.
+func (c *Cluster) CutOff(tb testing.TB, n *Node) {
+	tb.Helper()
+	n.Eval(tb, `Others = nodes(), [erlang:set_cookie(N, cut_off) || N <- Others], [disconnect_node(N) || N <- Others].`)
+}
+
+// Rejoin ends what CutOff has begun.
+func (c *Cluster) Rejoin(tb testing.TB, n *Node) {
+	tb.Helper()
+	for _, other := range c.Nodes {
+		if other != n {
+			n.Eval(tb, fmt.Sprintf(`N = '%s', erlang:set_cookie(N, erlang:get_cookie()), net_adm:ping(N).`, other.name()))
+		}
+	}
+}

@@ -73,6 +73,9 @@ func (s *Snapshot) Facts(subject Subject) Facts {
 	return facts
 }
 
+// Nodes returns how many nodes the API's own can reach, or 0 if that is unknown.
+func (s *Snapshot) Nodes() int { return s.nodes }
+
 // Has reports whether the API was asked about a queue.
 func (s *Snapshot) Has(queue string) bool { return s.err != nil || s.queues[queue] != nil }
 

@@ -99,6 +99,19 @@ func (m *Client) QueueStats(ctx context.Context, name string) (*Stats, error) {
 	return stats, nil
 }
 
+// IsDown reports whether the API's node cannot reach that of a queue. Only a list says so: asked for by name, such a
+// queue is "running".
+func (m *Client) IsDown(ctx context.Context, queue string) (down, listed bool) {
+	query := url.Values{"page": {"1"}, "name": {queue}, "columns": {"name,state"}, "disable_stats": {"true"}}
+	var page struct{ Items []Stats }
+	if m.Get(ctx, query, &page, "the queues", "queues", m.Dialer.VHost()) != nil {
+		return false, false
+	}
+
+	at := slices.IndexFunc(page.Items, func(q Stats) bool { return q.Name == queue })
+	return at >= 0 && page.Items[at].State == "down", at >= 0
+}
+
 // takeStats asks about temporary queues last, so that a report in between never makes a queue seem ahead of its copy.
 func (s *Snapshot) takeStats(ctx context.Context, api *Client, subjects []Subject, previous *Snapshot, byName bool) {
 	var names, private []string
