@@ -3,15 +3,22 @@
 import { root } from "./dom.js";
 
 const interval = 50000; // a hidden tab's timers run once a minute
+const pageId = crypto.getRandomValues(new Uint32Array(2)).join("-");
 let refused = false;
 
-async function beat() {
+/** @param {boolean} closed whether the page is closing, from which its queues' time counts */
+async function beat(closed) {
   if (refused || !root.dataset.heartbeat || root.dataset.ended) return;
 
-  const response = await fetch(root.dataset.heartbeat, { method: "HEAD", keepalive: true }).catch(() => null);
+  const url = new URL(root.dataset.heartbeat, location.href);
+  url.searchParams.set("page", pageId);
+  if (closed) url.searchParams.set("closed", "1");
+
+  const response = await fetch(url, { method: "HEAD", keepalive: true }).catch(() => null);
   refused = response?.status === 401; // repeated failures would lock the user out
 }
 
-setInterval(beat, interval);
-document.addEventListener("visibilitychange", beat); // also when the page closes, from which its queues' time counts
-beat();
+setInterval(() => beat(false), interval);
+document.addEventListener("visibilitychange", () => document.hidden || beat(false)); // a closing page is hidden too
+addEventListener("pagehide", () => beat(true));
+beat(false);

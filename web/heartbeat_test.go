@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestOnlyAHeartbeatMarksAQueueAsShown(t *testing.T) {
@@ -12,14 +13,29 @@ func TestOnlyAHeartbeatMarksAQueueAsShown(t *testing.T) {
 		for _, path := range []string{"/api/status", "/s/orders/api/count", "/s/orders/api/keys", "/s/orders/", "/metrics"} {
 			f.get(path).want(http.StatusOK)
 		}
-		if at := f.sources.View().ShownAt(); !at.IsZero() {
+		if at := f.sources.View().ShownUntil(); !at.IsZero() {
 			t.Errorf("a script counts as a page, at %v", at)
 		}
 
 		f.get(heartbeat).want(http.StatusNoContent).wantHeader("Cache-Control", "no-store")
-		if f.sources.View().ShownAt().IsZero() {
+		if f.sources.View().ShownUntil().IsZero() {
 			t.Errorf("%s does not count as a page", heartbeat)
 		}
+	}
+}
+
+func TestAQueueIsShownUntilItsLastPageCloses(t *testing.T) {
+	f := picking(t, &fakePicker{})
+	shown := func(query string) bool {
+		f.get("/s/orders/heartbeat?" + query).want(http.StatusNoContent)
+		return f.sources.View().ShownUntil().After(time.Now())
+	}
+
+	if !shown("page=hidden") || !shown("page=visible") || !shown("page=visible&closed=1") {
+		t.Error("it counts as closed while a page is open")
+	}
+	if shown("page=hidden&closed=1") {
+		t.Error("it counts as shown after its last page has closed")
 	}
 }
 

@@ -25,6 +25,8 @@ type Copying struct {
 	OwnTracing bool
 	// TraceOffRequest is TraceOffer.OffRequest, while Tracing is set.
 	TraceOffRequest string
+	// ChangesRouting is set while a page has the copy take messages that no other queue would get.
+	ChangesRouting bool
 	// LeftOut is set while the copy has only the bindings that lead to lasting queues. EverLeftOut stays set.
 	LeftOut     *LeftOut
 	EverLeftOut bool

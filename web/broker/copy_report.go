@@ -68,6 +68,11 @@ func (k *copier) report() {
 		}
 	}
 
+	r.ChangesRouting = (k.granted != nil || k.cfg.KeepsRouting) && !k.facts.Routed && k.facts.WidensRouting()
+	if r.ChangesRouting {
+		r.notes = append(r.notes, "While this copy runs, a mandatory message that no other queue wants is not returned to its publisher.")
+	}
+
 	vhost := k.s.c.dialer.VHost()
 	switchOn := "The firehose is silent until an administrator runs, on every node: " + traceCommands("trace_on", vhost, nil)[0]
 	switch {

@@ -119,6 +119,10 @@ func copyOnOneClick(t *testing.T, c *client, cfg Config, kind string, subscribed
 	if s.State != source.Consuming || s.Error != "" || s.Unseen().Any() || (s.CopyOffer != nil) != offer.ByKey || s.Copying.Bindings != 1 {
 		t.Errorf("after the click: got %+v with %+v, want a whole copy", s, s.Copying)
 	}
+	saysCost := strings.Contains(strings.Join(s.Situation(source.Rights{}).Warnings, " "), "not returned to its publisher")
+	if !subscribed && (!s.Copying.ChangesRouting || !saysCost) {
+		t.Errorf("after the click: got %+v and the notes %q, want the cost of a change in routing", s.Copying, s.Notes)
+	}
 	c.sendMandatory(t, "logs", "error", nil)
 	r.untilBodies(t, "logs error")
 

@@ -22,6 +22,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/openpages"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -130,7 +131,7 @@ type member struct {
 	names   names
 
 	watchedUntil atomic.Pointer[time.Time] // nil: never
-	shownAt      atomic.Pointer[time.Time] // nil: never
+	pages        openpages.Set
 }
 
 // The errors of a Set.

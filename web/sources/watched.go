@@ -1,6 +1,10 @@
 package sources
 
-import "time"
+import (
+	"time"
+
+	"github.com/headerglass/headerglass/web/internal/openpages"
+)
 
 // watchedFor outlasts two heartbeats of a page in the background, whose timers a browser runs once a minute.
 const watchedFor = 150 * time.Second
@@ -23,22 +27,32 @@ func (v View) Watched() bool {
 	return false
 }
 
+// PageGrace is how long a source that costs the applications something may outlast its last page.
+const PageGrace = openpages.Grace
+
 // MarkShown records that a browser has a page of the sources of v open. Unlike MarkWatched, a client of the API
 // does not count.
-func (v View) MarkShown() {
+func (v View) MarkShown(page string) {
 	v.MarkWatched()
-
-	now := v.set.Now()
 	for _, m := range v.members {
-		m.shownAt.Store(&now)
+		m.pages.Open(page)
 	}
 }
 
-// ShownAt returns when a page of a source of v was last known to be open. It is zero if none ever was.
-func (v View) ShownAt() (latest time.Time) {
+// MarkClosed records that such a page has just been closed.
+func (v View) MarkClosed(page string) {
+	v.MarkWatched()
 	for _, m := range v.members {
-		if at := m.shownAt.Load(); at != nil && at.After(latest) {
-			latest = *at
+		m.pages.Closed(page)
+	}
+}
+
+// ShownUntil returns when the last page of a source of v was closed. That is in the future while one is open, and
+// zero if none ever was.
+func (v View) ShownUntil() (latest time.Time) {
+	for _, m := range v.members {
+		if until := m.pages.Until(); until.After(latest) {
+			latest = until
 		}
 	}
 	return latest

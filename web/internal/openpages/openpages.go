@@ -1,4 +1,5 @@
-package tracing
+// Package openpages tracks until when a browser has had a page open.
+package openpages
 
 import (
 	"maps"
@@ -7,53 +8,58 @@ import (
 )
 
 const (
-	// afterClosing lets the user reload a page, or come back to it.
-	afterClosing = time.Minute
-	// afterSilence outlasts two reports of a hidden tab, whose timers a browser runs once a minute.
-	afterSilence = 150 * time.Second
+	// Grace is how long something that costs the applications outlasts its last page. It lets the user reload a page,
+	// or come back to it.
+	Grace = time.Minute
+	// afterReport, together with Grace, outlasts two reports of a hidden tab, whose timers a browser runs once a minute.
+	afterReport = 90 * time.Second
 
 	mostPages = 1000
 	longestID = 32
 )
 
-// Pages tracks which pages are open, by an id that each makes up. One deadline for all would not do: it must be long
-// for the sake of a hidden tab, and could not be cut short when another tab closes. The zero value is ready.
-type Pages struct {
+// Set tracks pages by an id that each makes up. One deadline for all would not do: it must be long for the sake of a
+// hidden tab, and could not be cut short when another tab closes. The zero value is ready.
+type Set struct {
 	mu sync.Mutex
-	// until has for each page when it stops counting. Those beyond the limits share the id "".
+	// until has for each page when it stops counting as open. Those beyond the limits share the id "".
 	until map[string]time.Time
 }
 
 // Open records that a page is open.
-func (p *Pages) Open(id string) { p.note(id, afterSilence) }
+func (s *Set) Open(id string) { s.note(id, afterReport) }
 
 // Closed records that a page has just been closed.
-func (p *Pages) Closed(id string) { p.note(id, afterClosing) }
+func (s *Set) Closed(id string) { s.note(id, 0) }
 
-func (p *Pages) note(id string, lasts time.Duration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.until == nil {
-		p.until = map[string]time.Time{}
+func (s *Set) note(id string, lasts time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.until == nil {
+		s.until = map[string]time.Time{}
 	}
 
-	_, known := p.until[id]
-	if !known && (len(id) > longestID || len(p.until) >= mostPages) {
+	now := time.Now()
+	maps.DeleteFunc(s.until, func(_ string, until time.Time) bool { return !until.After(now) })
+	_, known := s.until[id]
+	if !known && (len(id) > longestID || len(s.until) >= mostPages) {
 		id = ""
 	}
 
-	until := time.Now().Add(lasts)
-	if id != "" || until.After(p.until[id]) {
-		p.until[id] = until
+	until := now.Add(lasts)
+	if id != "" || until.After(s.until[id]) {
+		s.until[id] = until
 	}
 }
 
-// anyOpen also forgets the pages that no longer count.
-func (p *Pages) anyOpen() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	now := time.Now()
-	maps.DeleteFunc(p.until, func(_ string, until time.Time) bool { return !now.Before(until) })
-	return len(p.until) > 0
+// Until returns when the last page was closed. That is in the future while one counts as open, and zero if none ever was.
+func (s *Set) Until() (latest time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, until := range s.until {
+		if until.After(latest) {
+			latest = until
+		}
+	}
+	return latest
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/internal/openpages"
 )
 
 const (
@@ -38,7 +39,7 @@ type Keeper struct {
 	Switch Switch
 	Audit  *access.Audit // may be nil
 	Logger *slog.Logger
-	Pages  Pages
+	Pages  openpages.Set
 
 	// switching lets the exit wait for a click, and keeps two virtual hosts from being switched at once, of which
 	// RabbitMQ 3.10 loses one.
@@ -127,7 +128,7 @@ func (k *Keeper) Run(ctx context.Context) {
 func (k *Keeper) stopIfUnwatched(ctx context.Context) error {
 	k.switching.Lock()
 	defer k.switching.Unlock()
-	if k.Pages.anyOpen() {
+	if time.Since(k.Pages.Until()) < openpages.Grace {
 		return nil
 	}
 	return k.stop(ctx, access.Entry{})

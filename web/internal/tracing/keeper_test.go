@@ -96,13 +96,22 @@ func TestTracingEndsWithoutAFarewell(t *testing.T) {
 	})
 }
 
+const (
+	afterClosing = time.Minute
+	afterSilence = 150 * time.Second
+	mostPages    = 1000
+)
+
 func TestAPageBeyondTheLimitKeepsTracingOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, broker, _ := startTraced(t)
 		for i := range mostPages {
-			k.Pages.Closed(strconv.Itoa(i))
+			k.Pages.Open(strconv.Itoa(i))
 		}
 		k.Pages.Open("open")
+		for i := range mostPages {
+			k.Pages.Closed(strconv.Itoa(i))
+		}
 		k.Pages.Closed("closed")
 		broker.wantOffAfter(t, afterSilence)
 	})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // expiryCheck is how often a source asks whether a page still shows it.
@@ -53,13 +54,10 @@ func (m *member) readOnce(ctx context.Context) error {
 // awaitExpiry returns true when the source's time has run out, and false if ctx is done first.
 //
 // An open page keeps a source reading only where that costs the application nothing. Holding and sampling do cost
-// something, so each ends Spec.For after it began, even under the user's eyes.
+// something, so each ends Spec.For after it began, even under the user's eyes. A copy that changes routing ends
+// soon after its last page, whatever Spec.For is.
 func (m *member) awaitExpiry(ctx context.Context) bool {
 	limit := m.spec.For
-	if !m.spec.whileShown {
-		return sleep(ctx, limit)
-	}
-
 	began := time.Now()
 	holding := spell{since: began}
 	sampling := spell{since: began}
@@ -67,13 +65,20 @@ func (m *member) awaitExpiry(ctx context.Context) bool {
 		now := time.Now()
 		s := m.Status()
 
+		unshown := min(now.Sub(began), now.Sub(m.shownUntil()))
+		if s.Copying != nil && s.Copying.ChangesRouting && unshown >= sources.PageGrace {
+			return true
+		}
+		if !m.spec.whileShown && now.Sub(began) >= limit {
+			return true
+		}
+
 		if sampling.lasts(now, s.Sampling != nil) >= limit {
 			_ = m.Peek(source.StopSampling) // the next check tries again
 		}
 
 		// A hold requeues now and then, and loses its messages with the connection. It is over only when it is released.
 		holds := s.Following == nil && s.Mode == source.Peek && !s.Released && (s.Held > 0 || holding.on)
-		unshown := min(now.Sub(began), now.Sub(m.shownAt()))
 		if holding.lasts(now, holds) >= limit || unshown >= limit {
 			return true
 		}

@@ -66,9 +66,9 @@ func TestAFollowedQueueResumesAfterItsTime(t *testing.T) {
 
 // shownQueue is a source whose pages and status a test sets, in virtual time.
 type shownQueue struct {
-	mu      sync.Mutex
-	status  source.Status
-	shownAt time.Time
+	mu         sync.Mutex
+	status     source.Status
+	shownUntil time.Time
 }
 
 func (q *shownQueue) change(f func()) {
@@ -87,8 +87,8 @@ func (q *shownQueue) member(whileShown bool) *member {
 		q.change(func() { s = q.status })
 		return s
 	}
-	m.shownAt = func() (at time.Time) {
-		q.change(func() { at = q.shownAt })
+	m.shownUntil = func() (at time.Time) {
+		q.change(func() { at = q.shownUntil })
 		return at
 	}
 	m.Peek = func(action source.PeekAction) error {
@@ -104,6 +104,7 @@ func TestWhenAQueueFromThePageStops(t *testing.T) {
 	followed := source.Status{Mode: source.Copy, Following: &source.Following{}}
 	sampled := source.Status{Mode: source.Peek, Held: 3, Following: &source.Following{}, Sampling: &source.Sampling{}}
 	held := source.Status{Mode: source.Peek, Held: 3}
+	widened := source.Status{Mode: source.Copy, Copying: &source.Copying{ChangesRouting: true}}
 	requeued := source.Status{Mode: source.Peek}
 
 	for name, c := range map[string]struct {
@@ -112,14 +113,17 @@ func TestWhenAQueueFromThePageStops(t *testing.T) {
 		// These are in minutes from the opening.
 		pageCloses, wantStop, wantSamplingEnd int
 	}{
-		"no page":          {wantStop: 15},
-		"a page for a day": {pageCloses: 1440, wantStop: 1455},
-		"a given --hold":   {holdGiven: true, pageCloses: 60, wantStop: 15},
-		"a late hold":      {statuses: map[int]source.Status{20: held}, pageCloses: 60, wantStop: 35},
-		"a hold in cycles": {statuses: map[int]source.Status{20: held, 25: requeued, 26: held}, pageCloses: 60, wantStop: 35},
-		"a hold that ends": {statuses: map[int]source.Status{20: held, 25: followed}, pageCloses: 60, wantStop: 75},
-		"nothing to hold":  {statuses: map[int]source.Status{1: requeued}, pageCloses: 60, wantStop: 75},
-		"samples":          {statuses: map[int]source.Status{20: sampled}, pageCloses: 60, wantStop: 75, wantSamplingEnd: 35},
+		"no page":           {wantStop: 15},
+		"a page for a day":  {pageCloses: 1440, wantStop: 1455},
+		"a given --hold":    {holdGiven: true, pageCloses: 60, wantStop: 15},
+		"a late hold":       {statuses: map[int]source.Status{20: held}, pageCloses: 60, wantStop: 35},
+		"a hold in cycles":  {statuses: map[int]source.Status{20: held, 25: requeued, 26: held}, pageCloses: 60, wantStop: 35},
+		"a hold that ends":  {statuses: map[int]source.Status{20: held, 25: followed}, pageCloses: 60, wantStop: 75},
+		"changed routing":   {statuses: map[int]source.Status{20: widened}, pageCloses: 60, wantStop: 61},
+		"that, and --hold":  {holdGiven: true, statuses: map[int]source.Status{1: widened}, pageCloses: 5, wantStop: 6},
+		"routing as it was": {statuses: map[int]source.Status{20: widened, 30: followed}, pageCloses: 60, wantStop: 75},
+		"nothing to hold":   {statuses: map[int]source.Status{1: requeued}, pageCloses: 60, wantStop: 75},
+		"samples":           {statuses: map[int]source.Status{20: sampled}, pageCloses: 60, wantStop: 75, wantSamplingEnd: 35},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -133,8 +137,8 @@ func TestWhenAQueueFromThePageStops(t *testing.T) {
 						if s, ok := c.statuses[minute]; ok {
 							q.status = s
 						}
-						if minute <= c.pageCloses && c.pageCloses > 0 {
-							q.shownAt = time.Now()
+						if minute < c.pageCloses {
+							q.shownUntil = time.Now().Add(time.Minute)
 						}
 					})
 

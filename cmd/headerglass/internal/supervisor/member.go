@@ -35,9 +35,10 @@ type member struct {
 
 	skipper skipper
 
+	shownUntil func() time.Time // as in sources.View; set by launch
+
 	expired atomic.Bool        // Spec.For has passed
 	gaveUp  atomic.Bool        // it had stopped for good by then, because reading on would do harm
-	shownAt func() time.Time   // when a page last showed it; set by launch
 	resume  chan chan struct{} // takes a channel to close once the source has resumed
 	cancel  context.CancelFunc
 	done    sync.WaitGroup
@@ -224,9 +225,9 @@ func (m *member) decorated(status func() source.Status) func() source.Status {
 func (m *member) launch(r *run) {
 	ctx, cancel := context.WithCancel(r.ctx)
 	m.cancel = cancel
-	m.shownAt = func() time.Time {
+	m.shownUntil = func() time.Time {
 		view, _ := r.set.Of(m.Name) // one that has been removed was never shown
-		return view.ShownAt()
+		return view.ShownUntil()
 	}
 	m.done.Go(func() {
 		defer cancel()

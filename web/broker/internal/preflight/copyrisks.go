@@ -111,7 +111,7 @@ func atLeastOnceRisk(f *Facts) source.Finding {
 	case from.Answer == routing.Yes && f.sharesBinding():
 		return known(source.Warn, "Exchange %q receives at-least-once dead letters from queue %q. "+
 			"If its other bindings are removed, %s", f.Name, from.Name, atLeastOnceWindow)
-	case from.Answer == routing.No, !f.widensRouting():
+	case from.Answer == routing.No, !f.WidensRouting():
 		return source.Finding{}
 	case from.Answer == routing.Unknown:
 		return unchecked(source.Warn, "whether exchange %q receives at-least-once dead letters. "+
@@ -142,7 +142,7 @@ func autoDeleteExchangeRisk(f *Facts) source.Finding {
 // sharesBinding reports whether the copy matches messages, but only those that another queue receives too.
 func (f *Facts) sharesBinding() bool {
 	inUse := func(key string) bool { return slices.Contains(f.Exchange.Keys, key) }
-	return !f.widensRouting() && (f.Exchange.Type != "direct" || slices.ContainsFunc(f.Bindings, inUse))
+	return !f.WidensRouting() && (f.Exchange.Type != "direct" || slices.ContainsFunc(f.Bindings, inUse))
 }
 
 // RoutesToOneQueue reports whether an exchange of this type picks one queue for each message.
@@ -175,7 +175,7 @@ func alternateRisk(f *Facts) source.Finding {
 	switch {
 	case f.Exchange.Alternate == routing.Yes && f.sharesBinding():
 		return known(source.Warn, "Exchange %q has an alternate exchange. If its other bindings are removed, %s", f.Name, alternateWindow)
-	case f.Exchange.Alternate == routing.No, !f.widensRouting():
+	case f.Exchange.Alternate == routing.No, !f.WidensRouting():
 		return source.Finding{}
 	case f.Exchange.Alternate == routing.Unknown:
 		return unchecked(source.Refuse, "whether exchange %q has an alternate exchange. "+
@@ -210,15 +210,15 @@ func isWildcard(key string) bool { return strings.ContainsAny(key, "#*") }
 
 func mandatoryRisk(f *Facts) source.Finding {
 	// An alternate exchange gets unroutable messages first, and has its own finding.
-	if !f.widensRouting() || f.Exchange.Alternate == routing.Yes {
+	if !f.WidensRouting() || f.Exchange.Alternate == routing.Yes {
 		return source.Finding{}
 	}
 	return unchecked(source.Refuse, "whether publishers to exchange %q use the mandatory flag. While the copy is bound, "+
 		"a message that matches only its binding is confirmed instead of returned.%s", f.Name, f.Exchange.offerKeys())
 }
 
-// widensRouting reports whether the copy's bindings may match a message that no queue receives now.
-func (f *Facts) widensRouting() bool {
+// WidensRouting reports whether the copy's bindings may match a message that no queue receives now.
+func (f *Facts) WidensRouting() bool {
 	x := f.Exchange
 	if FedByBroker(f.Name) {
 		return false
