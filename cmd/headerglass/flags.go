@@ -30,7 +30,7 @@ type pageFlags struct {
 type keepFlags struct {
 	Memory    byteSize  `default:"${memory}" placeholder:"SIZE" help:"Memory limit for messages; the oldest are evicted first (${default})."`
 	BodyLimit byteSize  `default:"${body_limit}" placeholder:"SIZE" help:"Bytes of each body to keep in memory (${default}). Unless you set it, spare memory also keeps whole bodies for downloads, except in a relay. --history stores them whole in any case."`
-	Redact    redaction `placeholder:"PATTERNS" help:"Values to remove from each message before it is stored, such as authorization,x-api-*,$$user_id,$$body. Repeatable. See headerglass help redaction."`
+	Redact    redaction `placeholder:"PATTERNS" help:"Values to remove from each message before it is stored, such as authorization,x-api-*,$$user_id,$$body.password,$$body. Repeatable. See headerglass help redaction."`
 	Lake      string    `placeholder:"DIR" help:"Also write every message to Parquet files in DIR/source=NAME/date=DATE/hour=HOUR, for DuckDB, Spark and others. A crash loses the file that is being written. With --mode drain, add --history so that a crash loses no message."`
 	LakeMode  fileMode  `placeholder:"MODE" default:"0600" help:"Permissions of the Parquet files in --lake (${default}). For example, 0640 lets the files' group read them. The directories get matching permissions."`
 

@@ -29,12 +29,12 @@ func TestNodeRedactionOverwritesQuotes(t *testing.T) {
 		p.Headers["x-exception-message"] = fmt.Sprintf("Bearer %s cannot handle %s", secret, p.Body)
 	})
 	a.untilWaiting(t, "dlq", messages)
-	expectNoSecret(t, a, "dlq", "$failure.message CONTAINS 'cannot handle'", messages)
+	expectNoSecret(t, a, manualsPatterns, "dlq", "$failure.message CONTAINS 'cannot handle'", messages)
 }
 
 // expectNoSecret tries each way in which the n messages of a queue leave the program, and leaves them in the queue.
 // They must have no s3cr3t, be one cause, and still match a filter.
-func expectNoSecret(t *testing.T, a *actingOn, queue, filter string, n int) {
+func expectNoSecret(t *testing.T, a *actingOn, patterns, queue, filter string, n int) {
 	t.Helper()
 	check := func(what, got string) {
 		t.Helper()
@@ -55,7 +55,7 @@ func expectNoSecret(t *testing.T, a *actingOn, queue, filter string, n int) {
 		"replay":  {"replay", whole, "--body-limit", "0"},
 	} {
 		a.untilWaiting(t, queue, n)
-		site, end := startPicking(t, append(args, "--redact", manualsPatterns)...)
+		site, end := startPicking(t, append(args, "--redact", patterns)...)
 		awaitMatches(t, site, filter, n)
 		for _, path := range []string{
 			"/", "/failures", "/m/1", "/m/1/headers.bin", "/m/1/content-header.bin", "/api/messages", "/api/messages/1",
@@ -69,7 +69,7 @@ func expectNoSecret(t *testing.T, a *actingOn, queue, filter string, n int) {
 		end()
 	}
 
-	env := environment{"HEADERGLASS_REDACT=" + manualsPatterns}
+	env := environment{"HEADERGLASS_REDACT=" + patterns}
 	stored := []string{history, lake}
 	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
 		a.untilWaiting(t, queue, n)

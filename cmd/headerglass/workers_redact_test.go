@@ -47,7 +47,7 @@ func TestWorkers_RedactionLeavesNoSecret(t *testing.T) {
 				t.Fatalf("%s of the messages quote their secrets: %s", got, asked(t, "", "query", whole))
 			}
 
-			expectNoSecret(t, a, s.dlq(), readable, messages)
+			expectNoSecret(t, a, manualsPatterns, s.dlq(), readable, messages)
 		})
 	}
 }

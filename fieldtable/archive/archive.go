@@ -55,7 +55,7 @@ func (c Config) withDefaults() Config {
 	if c.Pool == nil {
 		c.Pool = NewPool(cmp.Or(c.MaxBytes, DefaultMaxBytes))
 	}
-	c.Origin.redacts = c.Redact != nil
+	c.Origin.redaction = c.Redact
 	c.Origin.left = new(atomic.Pointer[func(uint64) bool])
 	c.Origin.skipped = new(atomic.Pointer[func(Message) string])
 	c.Origin.noTime = new(noTimeMarks)

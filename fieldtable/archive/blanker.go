@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/internal/repeats"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
@@ -51,6 +52,7 @@ type blanker struct {
 	traced           bool // the table is that of a record of the firehose
 	tracedProperties fieldtable.Table
 	quotation        quotation
+	decoder          *body.Decoder // nil until a body's form is needed
 
 	fills      []blankFill    // what to overwrite
 	edits      []repeats.Edit // the same, in JSON text
@@ -95,11 +97,11 @@ func (b *blanker) hitsDeathsAsText(name []byte) bool {
 // newBlanker returns nil where nothing is to be removed. Messages are read in d, and as those of
 // all read them that disagree with it on where a value ends.
 func newBlanker(r *Redaction, d *fieldtable.Dialect, all []*fieldtable.Dialect) *blanker {
-	if r == nil || (r.former && !r.namesValues()) {
+	if r == nil || (r.keepsQuotes() && !r.namesValues() && !r.namesMembers()) {
 		return nil
 	}
 	b := &blanker{Redaction: r, dialect: d, known: make(map[string]bool)}
-	b.rules = repeats.Rules{Header: b.hits, Properties: r.properties, Former: r.former}
+	b.rules = repeats.Rules{Header: b.hits, Properties: r.properties, Former: r.keepsQuotes()}
 	for tag := range b.contested {
 		for _, rival := range d.Rivals(byte(tag), all) {
 			i := slices.Index(b.others, rival)

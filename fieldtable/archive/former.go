@@ -7,7 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// FormerMessage is a message as the archive would have it after [Redaction.Former].
+// FormerMessage is a message as the archive would have it after one of [Redaction.Formers].
 type FormerMessage struct {
 	Seq      uint64
 	Received time.Time
@@ -16,17 +16,17 @@ type FormerMessage struct {
 }
 
 type formerWatch struct {
-	redactor *Redactor
-	each     func(*FormerMessage)
+	redactors []*Redactor
+	each      func(*FormerMessage)
 }
 
 // WatchFormer is for a store with the fingerprints of an older release. Those cover repeats that the archive's messages
-// have lost. The writer calls each before readers can see the message, and each must not keep it.
+// have lost. The writer calls each once for every such release, before readers can see the message. each must not keep it.
 //
 // Nothing is called without a redaction, or with a shelf, which gets the messages first.
 func (a *Archive) WatchFormer(each func(*FormerMessage)) {
 	if a.cfg.Redact != nil && a.cfg.Shelf == nil {
-		a.former.Store(&formerWatch{a.Redactor().Former(), each})
+		a.former.Store(&formerWatch{a.Redactor().Formers(), each})
 	}
 }
 
@@ -38,15 +38,18 @@ func (w *Writer) reportFormer() {
 	}
 
 	h := &w.held
-	m := FormerMessage{Seq: w.seg.base + uint64(w.seg.n.Load()), Received: h.received, Delivery: h.delivery}
-	m.Header = slices.Clone(m.Header)
-	if !w.a.RedactsBodies() && !slices.Contains(h.removed, BodySpan()) {
-		m.Body = slices.Clone(h.body)
-	}
+	for _, redactor := range watch.redactors {
+		m := FormerMessage{Seq: w.seg.base + uint64(w.seg.n.Load()), Received: h.received, Delivery: h.delivery}
+		m.Header = slices.Clone(m.Header)
+		if !slices.Contains(h.removed, BodySpan()) {
+			m.Body = slices.Clone(h.body)
+		}
 
-	if _, ofBody := watch.redactor.RedactMessage(&m.Delivery, m.Body); slices.Contains(ofBody, BodySpan()) {
-		m.Body = nil
+		_, ofBody := redactor.RedactMessage(&m.Delivery, m.Body)
+		if w.a.RedactsBodies() || slices.Contains(ofBody, BodySpan()) {
+			m.Body = nil
+		}
+		m.Body = m.Body[:min(len(m.Body), max(w.a.cfg.BodyLimit, 0))]
+		watch.each(&m)
 	}
-	m.Body = m.Body[:min(len(m.Body), max(w.a.cfg.BodyLimit, 0))]
-	watch.each(&m)
 }

@@ -28,7 +28,7 @@ func (w *Writer) holdsBack(d *wire.Delivery, removed []Span) bool {
 	}
 
 	r := w.a.cfg.Redact
-	return (r.editsBodies() || r.MayQuoteBody(d)) && w.a.cfg.Shelf == nil && d.BodySize > 0 && !slices.Contains(removed, BodySpan())
+	return (r.EditsBodies() || r.MayQuoteBody(d)) && w.a.cfg.Shelf == nil && d.BodySize > 0 && !slices.Contains(removed, BodySpan())
 }
 
 func (h *heldMessage) begin(d *wire.Delivery, received time.Time, removed []Span) {
@@ -52,21 +52,12 @@ func (h *heldMessage) end() {
 	}
 }
 
-// hold adds to the body of the held message. It reports false if the first chunk shows that there is nothing to
-// search, and has then begun the record.
-func (w *Writer) hold(chunk []byte) bool {
+// hold adds to the body of the held message.
+func (w *Writer) hold(chunk []byte) {
 	h := &w.held
-	r := w.a.cfg.Redact
-	if len(h.body) == 0 && w.a.former.Load() == nil && !r.MayQuoteBody(&h.delivery) && !r.MayEdit(&h.delivery, chunk) {
-		w.begin(&h.delivery, h.received, h.removed, nil)
-		h.end()
-		return false
-	}
-
 	limit := max(w.a.cfg.BodyLimit, w.a.WholeBodyLimit(), minHeldBody)
 	room := int(min(h.delivery.BodySize, uint64(limit))) - len(h.body) // #nosec G115 -- within limit
 	h.body = append(h.body, chunk[:min(len(chunk), room)]...)
-	return true
 }
 
 // release redacts the body of the held message, and writes its record.
@@ -80,7 +71,7 @@ func (w *Writer) release() {
 	h.end()
 }
 
-// LosesWrapper is [Redactor.LosesWrapper] for the message in progress, once all of its body has arrived.
-func (w *Writer) LosesWrapper() bool {
-	return w.losesHeader || (w.held.active && w.blanker.losesWrapper(&w.held.delivery, w.held.body))
+// LosesWhole is [Redactor.LosesWhole] for the message in progress, once all of its body has arrived.
+func (w *Writer) LosesWhole() bool {
+	return w.losesHeader || (w.held.active && w.blanker.losesWhole(&w.held.delivery, w.held.body))
 }

@@ -171,7 +171,7 @@ func (m Message) Redacted() bool {
 // BodyRedacted reports whether redaction removed the body. Body is empty then, and BodySize is not.
 func (m Message) BodyRedacted() bool { return m.rec != nil && m.rec[recFlags]&recordBodyRedacted != 0 }
 
-// BodyValuesRedacted reports whether redaction has overwritten values in the body, which repeated headers or properties.
+// BodyValuesRedacted reports whether redaction has overwritten values in the body: named members, or repeats.
 func (m Message) BodyValuesRedacted() bool {
 	if !m.Redacted() {
 		return false

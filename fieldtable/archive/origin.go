@@ -17,17 +17,22 @@ type Origin struct {
 	// Contract is what the headers of the messages were agreed to be; nil: nothing was.
 	Contract Contract
 
-	redacts bool                                   // the archive has a Config.Redact
-	left    *atomic.Pointer[func(seq uint64) bool] // see Archive.MarkLeft
-	skipped *atomic.Pointer[func(Message) string]  // see Archive.MarkSkipped
-	noTime  *noTimeMarks                           // see Archive.MarkNoTime
+	redaction *Redaction                             // the archive's Config.Redact
+	left      *atomic.Pointer[func(seq uint64) bool] // see Archive.MarkLeft
+	skipped   *atomic.Pointer[func(Message) string]  // see Archive.MarkSkipped
+	noTime    *noTimeMarks                           // see Archive.MarkNoTime
 
 	recorded *atomic.Pointer[[]recordedRun] // see Writer.SetRecordedSource
 	empty    *atomic.Pointer[[]string]      // see Writer.AddEmptySources
 }
 
-// Redacts reports whether the archive that the messages are in has a Config.Redact. o may be nil.
-func (o *Origin) Redacts() bool { return o != nil && o.redacts }
+// Redaction returns the Config.Redact of the archive that the messages are in. o may be nil.
+func (o *Origin) Redaction() *Redaction {
+	if o == nil {
+		return nil
+	}
+	return o.redaction
+}
 
 // Contract holds messages against what their headers were agreed to be. It is safe for concurrent
 // use.

@@ -77,7 +77,8 @@ func splitItem(item string) ([]string, error) {
 			`or \ before a separator that is part of a name`, item)
 	}
 	whole := strings.TrimFunc(item, isSeparator)
-	if words[0][0] == '$' || len(whole) > maxName || !strings.HasSuffix(whole, words[len(words)-1]) {
+	isMember := isMemberPattern(whole) && checkMemberPattern(whole) == nil && len(headers) == len(words)-1
+	if (words[0][0] == '$' && !isMember) || len(whole) > maxName || !strings.HasSuffix(whole, words[len(words)-1]) {
 		return words, nil
 	}
 	var escaped strings.Builder
@@ -89,6 +90,29 @@ func splitItem(item string) ([]string, error) {
 		}
 	}
 	return append(words, escaped.String()+whole[from:]), nil
+}
+
+// memberPrefix begins a pattern for the members of a body.
+const memberPrefix = "$body."
+
+func isMemberPattern(pattern string) bool {
+	return len(pattern) >= len(memberPrefix) && strings.EqualFold(pattern[:len(memberPrefix)], memberPrefix)
+}
+
+// checkMemberPattern refuses a filter's path, which would match no name and so leave the value.
+func checkMemberPattern(pattern string) error {
+	name := pattern[len(memberPrefix):]
+	if name == "" {
+		return fmt.Errorf("%s lacks a name: write $body.NAME for a member, or $body for the whole body", pattern)
+	}
+
+	for _, r := range unescaped(name) {
+		if r == '.' || r == '[' {
+			return fmt.Errorf(`%s is a path: write only the member's name, as in $body.password, which matches at any depth, `+
+				`or \ before a %c that is part of the name`, pattern, r)
+		}
+	}
+	return nil
 }
 
 // unescaped yields the characters of text with their offsets. A backslash is yielded, and the

@@ -62,7 +62,10 @@ func TestParseRedaction_RefusesWhatCannotBeMeant(t *testing.T) {
 		"a\x1b":                   "not a valid pattern",
 		"x-api- *":                "every header",
 		"a # the token, x-secret": "is a comment",
-		"$body.card":              "is not a property",
+		"$bodies":                 "is not a property",
+		"$body.card.number":       "is a path",
+		"$body.cards[0]":          "is a path",
+		"$body.":                  "lacks a name",
 	} {
 		if _, err := ParseRedaction(list); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", list, err, want)

@@ -20,27 +20,52 @@ import (
 // unreadable, no name in it can be told, so that rest is removed too. Routing keys and the names of
 // headers are not touched. With the pattern $body, no part of the body is stored; its size stays.
 //
-// A value is also removed where the message repeats it, in a header or in the body: see repeated.go
-// and verbatim.go.
+// $body.NAME removes the members of that name from the body. A value is also removed where the message
+// repeats it, in a header or in the body: see repeated.go, verbatim.go and redactbody.go.
 type Redaction struct {
 	headers    []glob
 	properties []string
+	members    []glob
 	body       bool
 	text       string
-	former     bool // see Former
+	release    release
 }
 
-// Former returns r as release c38b438 applied it, which left more repeats. It only serves to recognize the messages in
-// that release's histories. r may be nil.
-func (r *Redaction) Former() *Redaction {
+// release names the rules by which a release has found repeats.
+type release uint8
+
+const (
+	thisRelease    release = iota
+	releaseB2365a8         // no verbatim repeats in the body, and no credentials without their scheme
+	releaseC38b438         // no verbatim repeats at all
+)
+
+// Formers returns r as older releases applied it, which left more repeats, the newest first. They only serve to
+// recognize the messages in the histories and lakes of those releases. r may be nil.
+func (r *Redaction) Formers() []*Redaction {
 	if r == nil {
 		return nil
 	}
+	return []*Redaction{r.asIn(releaseB2365a8), r.asIn(releaseC38b438)}
+}
 
+// KeepingQuotes returns r without the removal of verbatim repeats. r may be nil.
+func (r *Redaction) KeepingQuotes() *Redaction {
+	if r == nil {
+		return nil
+	}
+	return r.asIn(releaseC38b438)
+}
+
+func (r *Redaction) asIn(older release) *Redaction {
 	former := *r
-	former.former = true
+	former.release = older
 	return &former
 }
+
+func (r *Redaction) keepsQuotes() bool { return r.release == releaseC38b438 }
+
+func (r *Redaction) namesMembers() bool { return len(r.members) > 0 }
 
 // namesValues reports whether a pattern is for headers or properties.
 func (r *Redaction) namesValues() bool { return len(r.headers)+len(r.properties) > 0 }
@@ -53,7 +78,8 @@ func (r *Redaction) namesValues() bool { return len(r.headers)+len(r.properties)
 //
 // Line ends, white space, ; and | separate patterns too, and a # that begins a word starts a
 // comment. "a b" redacts the headers a, b and "a b". $body, which no wildcard matches, removes the
-// body. No wildcard matches the x-stream-offset that a broker adds either.
+// body, and $body.NAME its members of that name. No wildcard matches the x-stream-offset that a
+// broker adds either.
 func ParseRedaction(list string) (*Redaction, error) {
 	if !utf8.ValidString(list) {
 		return nil, errors.New("a pattern is not UTF-8")
@@ -67,8 +93,9 @@ func ParseRedaction(list string) (*Redaction, error) {
 		rest = strings.TrimLeft(rest, " ")
 		property := strings.HasPrefix(rest, "$")
 		g, after, err := cutGlob(rest)
+		text := strings.TrimRight(strings.TrimSuffix(rest[:len(rest)-len(after)], ","), " ")
 		if err == nil {
-			err = canMatch(g, strings.TrimSuffix(rest[:len(rest)-len(after)], ","))
+			err = canMatch(g, text)
 		}
 		switch {
 		case err != nil:
@@ -76,12 +103,16 @@ func ParseRedaction(list string) (*Redaction, error) {
 		case len(g) == 0:
 		case property && slices.Equal(g, glob("$body")):
 			r.body = true
+		case isMemberPattern(text):
+			if err := checkMemberPattern(text); err != nil {
+				return nil, err
+			}
+			r.members = append(r.members, g[len(memberPrefix):])
 		case property:
 			names := propertiesLike(g[1:])
 			if len(names) == 0 {
-				text := strings.TrimRight(strings.TrimSuffix(rest[:len(rest)-len(after)], ","), " ")
 				return nil, fmt.Errorf(
-					"%s is not a property: the properties are $%s, $body; for all headers write *",
+					"%s is not a property: the properties are $%s, $body, $body.NAME; for all headers write *",
 					text,
 					strings.Join(propertiesLike(glob{anyNumber}), ", $"),
 				)
@@ -92,7 +123,7 @@ func ParseRedaction(list string) (*Redaction, error) {
 		}
 		rest = after
 	}
-	if len(r.headers) == 0 && len(r.properties) == 0 && !r.body {
+	if !r.namesValues() && !r.namesMembers() && !r.body {
 		return nil, nil
 	}
 	return r, nil
@@ -131,12 +162,18 @@ func (r *Redaction) CoveredBy(list string) bool {
 		return false
 	}
 
-	lacksHeader := func(g glob) bool {
-		return !slices.ContainsFunc(other.headers, func(h glob) bool { return slices.Equal(g, h) })
-	}
+	coversBody := other.body || (!r.body && hasAll(other.members, r.members))
 	lacksProperty := func(name string) bool { return !slices.Contains(other.properties, name) }
-	return (other.body || !r.body) && !slices.ContainsFunc(r.headers, lacksHeader) && !slices.ContainsFunc(r.properties, lacksProperty)
+	return coversBody && hasAll(other.headers, r.headers) && !slices.ContainsFunc(r.properties, lacksProperty)
 }
+
+func hasAll(list, wanted []glob) bool {
+	lacks := func(g glob) bool { return !slices.ContainsFunc(list, func(h glob) bool { return slices.Equal(g, h) }) }
+	return !slices.ContainsFunc(wanted, lacks)
+}
+
+// RedactsHeader reports whether the values of headers of that name are removed. r may be nil.
+func (r *Redaction) RedactsHeader(name []byte) bool { return r != nil && r.header(name) }
 
 // removesBody reports whether bodies are removed. r may be nil.
 func (r *Redaction) removesBody() bool { return r != nil && r.body }
@@ -161,10 +198,8 @@ func (r *Redaction) header(name []byte) bool {
 	switch string(name) {
 	case "x-headerglass-deaths", "x-headerglass-target", "x-headerglass-source", "x-headerglass-overruled":
 		return r.header([]byte("x-death"))
-	case "argsrepr", "kwargsrepr": // Celery prints a task's body into these
-		return r.body && !r.former
 	}
-	return false
+	return printsBody(name) && r.body && !r.keepsQuotes()
 }
 
 // propertiesLike returns the names of the properties that g matches. The headers property is none

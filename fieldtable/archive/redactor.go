@@ -36,10 +36,10 @@ func (r *Redactor) redact(payload []byte, ofBody []repeats.Secret) []Span {
 	return removed
 }
 
-// RedactMessage is Redact for d.Header, and also overwrites the values that the body repeats. body may be only the
-// beginning, or nil if neither [Redaction.MayEdit] nor [Redaction.MayQuoteBody] asks for it.
+// RedactMessage is Redact for d.Header, and also overwrites values in the body. body may be only the
+// beginning, or nil if neither [Redaction.EditsBodies] nor [Redaction.MayQuoteBody] asks for it.
 //
-// ofBody has [BodyValuesSpan] if there were such values. It has [BodySpan] if the body is a wrapper that cannot be
+// ofBody has [BodyValuesSpan] if there were such values. It has [BodySpan] if the body may hold one and cannot be
 // edited, as when it is compressed: the caller must then drop it.
 func (r *Redactor) RedactMessage(d *wire.Delivery, body []byte) (ofHeader, ofBody []Span) {
 	var secrets []repeats.Secret
@@ -49,17 +49,22 @@ func (r *Redactor) RedactMessage(d *wire.Delivery, body []byte) (ofHeader, ofBod
 	return r.redact(d.Header, secrets), ofBody
 }
 
-// Former returns a Redactor for [Redaction.Former].
-func (r *Redactor) Former() *Redactor {
+// Formers returns a Redactor for each of [Redaction.Formers].
+func (r *Redactor) Formers() (formers []*Redactor) {
 	if r.blanker == nil {
-		return r
+		return nil
 	}
-	return &Redactor{newBlanker(r.blanker.Former(), r.blanker.dialect, fieldtable.Dialects())}
+
+	for _, former := range r.blanker.Formers() {
+		formers = append(formers, &Redactor{newBlanker(former, r.blanker.dialect, fieldtable.Dialects())})
+	}
+	return formers
 }
 
-// LosesWrapper reports whether redaction removes a whole wrapper from a message, and so more than the patterns ask for.
-func (r *Redactor) LosesWrapper(d *wire.Delivery, body []byte) bool {
-	return r.blanker != nil && r.blanker.losesWrapper(d, body)
+// LosesWhole reports whether redaction removes a whole wrapper or body that it cannot edit, and so more than the
+// patterns ask for.
+func (r *Redactor) LosesWhole(d *wire.Delivery, body []byte) bool {
+	return r.blanker != nil && r.blanker.losesWhole(d, body)
 }
 
 // KeepingRepeats returns a copy of a content header payload without the values that the patterns name, but with their

@@ -6,7 +6,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/internal/repeats"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // This file finds the places where a message repeats a redacted value under another name.
@@ -63,8 +62,13 @@ func tracedProperties(headers fieldtable.Table) (fieldtable.Table, bool) {
 	return lookup(headers, "properties").Table()
 }
 
-// searchText looks for JSON in the value of a header, which lies at payload.
+// searchText looks for JSON, or a printed body, in the value of a header, which lies at payload.
 func (b *blanker) searchText(name, text []byte, payload Span) {
+	if b.namesMembers() && printsBody(name) { // no secret: the rest of the body may be written in the same way
+		b.removeRepeat(payload, '*')
+		return
+	}
+
 	sneakers := string(name) == "retry_info" && bytes.Contains(text, []byte("num_attempts"))
 	if sneakers && b.namesValues() && !repeats.Readable(text, true) {
 		b.uneditable = true
@@ -85,83 +89,12 @@ func (b *blanker) searchText(name, text []byte, payload Span) {
 	}
 }
 
+// printsBody reports whether Celery prints a task's body into a header of this name.
+func printsBody(name []byte) bool { return string(name) == "argsrepr" || string(name) == "kwargsrepr" }
+
 func (b *blanker) removeRepeat(s Span, octet byte) {
 	if s.From < s.To {
 		b.fills = append(b.fills, blankFill{Span: s, octet: octet, repeat: true})
 		b.removed = append(b.removed, s)
 	}
-}
-
-// declaresWrapper reports whether a delivery says that its body is a wrapper of EasyNetQ or MassTransit.
-func declaresWrapper(d *wire.Delivery) bool {
-	h := wire.ViewContentHeader(d.Header)
-	table, _ := h.HeaderTable()
-	traced, isTraced := tracedProperties(fieldtable.View(table, fieldtable.Lenient()))
-
-	begins := func(property, prefix string) bool {
-		p, _ := h.Property(property)
-		text := p.Raw
-		if isTraced {
-			text, _ = lookup(traced, property).Text()
-		}
-		return len(text) >= len(prefix) && bytes.EqualFold(text[:len(prefix)], []byte(prefix))
-	}
-	return begins("type", "EasyNetQ.SystemMessages.Error") || bytes.HasPrefix(d.Exchange, []byte("ErrorExchange_")) ||
-		begins("content_type", "application/vnd.masstransit")
-}
-
-func isWrapper(d *wire.Delivery, body []byte) bool {
-	return declaresWrapper(d) || (bytes.HasPrefix(body, []byte(`{"RoutingKey"`)) && bytes.Contains(body, []byte(`"BasicProperties"`)))
-}
-
-// MayEdit reports whether redaction may change a body that begins with these bytes. A store must then keep the body off
-// the disk until [Redactor.RedactMessage] has seen all of it. r may be nil.
-func (r *Redaction) MayEdit(d *wire.Delivery, beginning []byte) bool {
-	return r.editsBodies() && (repeats.MayBeJSON(beginning) || declaresWrapper(d))
-}
-
-func (r *Redaction) editsBodies() bool {
-	return r != nil && !r.body && r.namesValues()
-}
-
-// isReadable reports whether all that a wrapper's body repeats can be found. body may be only its beginning.
-func isReadable(d *wire.Delivery, body []byte) bool {
-	return repeats.Readable(body, uint64(len(body)) >= d.BodySize)
-}
-
-// redactBody overwrites the values that a body repeats, and returns the marks for that. secrets are what the message's
-// headers must not quote of it. They may refer to body.
-func (b *blanker) redactBody(d *wire.Delivery, body []byte) (marks []Span, secrets []repeats.Secret) {
-	if b.body {
-		return nil, wholeBodySecret(d, body)
-	}
-
-	wrapper := isWrapper(d, body)
-	if wrapper && !isReadable(d, body) {
-		return []Span{BodySpan()}, wholeBodySecret(d, body)
-	}
-
-	edits := b.rules.Find(body, repeats.Place{Wrapper: wrapper})
-	if len(edits) == 0 {
-		return nil, nil
-	}
-
-	secrets = repeats.AppendSecrets(nil, body, edits)
-	for i := range secrets {
-		secrets[i].Text = bytes.Clone(secrets[i].Text)
-	}
-	for _, e := range edits {
-		e.Apply(body)
-	}
-	return []Span{BodyValuesSpan()}, secrets
-}
-
-// losesWrapper is [Redactor.LosesWrapper].
-func (b *blanker) losesWrapper(d *wire.Delivery, body []byte) bool {
-	if !b.namesValues() {
-		return false
-	}
-
-	b.findNamed(d.Header)
-	return b.uneditable || (b.editsBodies() && isWrapper(d, body) && !isReadable(d, body))
 }

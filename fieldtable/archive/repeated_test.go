@@ -12,7 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// storeInChunks stores a message whose body arrives a few bytes at a time. lost is Writer.LosesWrapper.
+// storeInChunks stores a message whose body arrives a few bytes at a time. lost is Writer.LosesWhole.
 func storeInChunks(t *testing.T, a *Archive, properties map[string]any, body string) (m Message, lost bool) {
 	t.Helper()
 	size := uint64(len(body))
@@ -22,7 +22,7 @@ func storeInChunks(t *testing.T, a *Archive, properties map[string]any, body str
 		w.Body(chunk)
 	}
 
-	lost = w.LosesWrapper()
+	lost = w.LosesWhole()
 	seq := w.Commit()
 	m, err := a.Snapshot().Get(seq)
 	if err != nil {
@@ -135,7 +135,7 @@ func TestRedactionOfSneakersRecord(t *testing.T) {
 		encoded, _ := m.HeaderTable()
 		v, _ := fieldtable.View(encoded, fieldtable.Lenient()).Get("retry_info")
 
-		lost := a.Redactor().LosesWrapper(&wire.Delivery{Header: header}, nil)
+		lost := a.Redactor().LosesWhole(&wire.Delivery{Header: header}, nil)
 		if lost != wantLost || m.ValueRemoved(&v) != wantLost || bytes.Contains(v.Raw(), []byte("abc")) {
 			t.Errorf("%s: got %s, lost %t, removed %t", text, v.Raw(), lost, m.ValueRemoved(&v))
 		}

@@ -46,11 +46,15 @@ func (b *blanker) addText(name []byte, payload Span) {
 // findVerbatim follows findNamed. ofBody are the secrets of the message's body.
 func (b *blanker) findVerbatim(payload []byte, ofBody []repeats.Secret) {
 	q := &b.quotation
-	if b.former {
+	if b.keepsQuotes() {
 		return
 	}
 
 	q.secrets = append(q.secrets, ofBody...)
+	if b.release == thisRelease {
+		q.secrets = repeats.AppendCredentials(q.secrets)
+	}
+
 	var edits []repeats.Edit
 	text := 0
 	judged := -1 // the text that isFact is about
@@ -74,13 +78,21 @@ func (b *blanker) findVerbatim(payload []byte, ofBody []repeats.Secret) {
 	b.edits = slices.Insert(b.edits, 0, edits...)
 }
 
-// quotedBodyBytes tell a body from any other text of a message.
-const quotedBodyBytes = 4 << 10
+const (
+	// quotedBodyBytes tell a body from any other text of a message.
+	quotedBodyBytes = 4 << 10
+	// quotedMembersBytes of a body are searched for the members that a header may quote.
+	quotedMembersBytes = 1 << 20
+)
 
-// NeededOfBody is how many bytes of a body a reader must pass on, even if none is kept, so that the body is found where
-// a header quotes it. r may be nil.
+// NeededOfBody is how many bytes of a body a reader must pass on, even if none is kept, so that the body or its members
+// are found where a header quotes them. r may be nil.
 func (r *Redaction) NeededOfBody() int {
-	if r.removesBody() {
+	switch {
+	case r == nil:
+	case r.namesMembers() && !r.body:
+		return quotedMembersBytes
+	case r.body:
 		return quotedBodyBytes
 	}
 	return 0
@@ -89,7 +101,7 @@ func (r *Redaction) NeededOfBody() int {
 // MayQuoteBody reports whether the body is redacted, and a header is long enough to quote it. A store must then keep it
 // in memory for [Redactor.RedactMessage]. r may be nil.
 func (r *Redaction) MayQuoteBody(d *wire.Delivery) bool {
-	return r.removesBody() && !r.former && fitsHeader(d)
+	return r.removesBody() && !r.keepsQuotes() && fitsHeader(d)
 }
 
 func fitsHeader(d *wire.Delivery) bool {

@@ -258,7 +258,8 @@ func (w *Writer) redact(header []byte, before []Span, ofBody []repeats.Secret) b
 // Body adds the next octets of the body. What goes past the size that the content header declared is
 // left out. So is what goes past Config.BodyLimit, unless Config.WholeBodyLimit keeps it.
 func (w *Writer) Body(chunk []byte) {
-	if w.held.active && w.hold(chunk) {
+	if w.held.active {
+		w.hold(chunk)
 		return
 	}
 	if w.rest != nil && len(chunk) > w.bodyRoom {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // BodyDocument is the JSON that the paths of $body read, with its first fields. The zero value is that of any other body.
@@ -74,7 +74,7 @@ func (r *documentReader) add(path []body.Step, v body.Value) (more bool) {
 	}
 
 	field := DocumentField{BodyField: r.bodyField(path, v), Depth: len(path)}
-	isRedacted := r.message.BodyValuesRedacted() && (&bodyPath{path}).isPlaceholder(v)
+	isRedacted := (&bodyPath{path}).isPlaceholder(&r.message, v)
 	if r.isRepeat(&field) || isRedacted {
 		field.Path = ""
 	}

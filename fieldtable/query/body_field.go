@@ -8,7 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -167,7 +167,7 @@ func (b *bodyPath) find(s *Scratch, visit func() (more bool)) presence {
 	found := absent
 	outcome := s.body.decoder.Find(text, b.steps, func(v body.Value) bool {
 		s.datum.setJSON(v)
-		s.datum.removed = s.message.BodyValuesRedacted() && b.isPlaceholder(v)
+		s.datum.removed = b.isPlaceholder(&s.message, v)
 		found = present
 		return visit()
 	})
@@ -177,16 +177,19 @@ func (b *bodyPath) find(s *Scratch, visit func() (more bool)) presence {
 	return found
 }
 
-// isPlaceholder reports whether a value looks as redaction leaves the repeat of a header or a property. A real 0 beside
-// such a repeat becomes unknown too, which is better than a placeholder that passes for a value.
-func (b *bodyPath) isPlaceholder(v body.Value) bool {
+// isPlaceholder reports whether a value looks as redaction leaves one. A real 0 under such a name becomes unknown too,
+// which is better than a placeholder that passes for a value.
+func (b *bodyPath) isPlaceholder(m *archive.Message, v body.Value) bool {
+	if !m.BodyValuesRedacted() {
+		return false
+	}
 	if v.Kind == '"' {
 		return len(v.Text) > 0 && len(bytes.TrimLeft(v.Text, "*")) == 0
 	}
 
 	return v.Kind == '0' && string(v.Text) == "0" && slices.ContainsFunc(b.steps, func(step body.Step) bool {
 		name := strings.ToLower(step.Name)
-		return name == "headers" || strings.HasSuffix(name, "properties")
+		return name == "headers" || strings.HasSuffix(name, "properties") || m.Origin().Redaction().RedactsMember([]byte(step.Name))
 	})
 }
 

@@ -3,8 +3,7 @@ package query
 import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/printable"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // The limits within which a body is unwrapped, for filters and for display.
@@ -66,28 +65,15 @@ func OuterBodyLayer(contentEncoding string, raw []byte) string {
 	return body.Outer(raw, contentEncoding)
 }
 
-// Some frameworks describe a body's encoding in a header, and leave the properties as they are for its content.
-
 // isStillCompressed reports whether a header or the content type declares a compression that was not undone.
 func (s *Scratch) isStillCompressed() bool {
 	decoder := &s.body.decoder
 	if !decoder.MayBeCompressed() {
 		return false
 	}
-	if decoder.IsCompressedByType() {
-		return true
-	}
 
-	encoded, ok := s.message.HeaderTable()
-	if !ok {
-		return false
-	}
-	for field, err := range fieldtable.View(encoded, orLenient(s.dialect)).All() {
-		if err == nil && body.IsCompressionHeader(field.Name) && decoder.IsCompressedByHeader(field.Name, headerText(field.Value)) {
-			return true
-		}
-	}
-	return false
+	encoded, _ := s.message.HeaderTable()
+	return decoder.IsStillCompressed(fieldtable.View(encoded, orLenient(s.dialect)))
 }
 
 // isBatch reports whether Spring AMQP has joined several bodies into this one.
@@ -103,13 +89,5 @@ func (s *Scratch) textHeader(name string) []byte {
 	if err != nil {
 		return nil
 	}
-	return headerText(value)
-}
-
-func headerText(value fieldtable.Value) []byte {
-	if text, ok := printable.Bytes(value); ok {
-		return text
-	}
-	text, _ := value.Text()
-	return text
+	return body.HeaderText(value)
 }

@@ -2,7 +2,7 @@ package query
 
 import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // A column holds no object, since a filter needs its text. But the way to $body.data.tenant leads through an open

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // positiveTest is a comparison without its negation: = for <>, LIKE for NOT LIKE.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
 
 // failureCache reads the failure of the current message once for all conditions.

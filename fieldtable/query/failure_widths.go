@@ -5,8 +5,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
 
 // Widths says whether the widths of the numbers in a failed message's headers, such as int8 or int32, mean anything.

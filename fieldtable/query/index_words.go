@@ -8,7 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/layout"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/wordset"
 	"github.com/headerglass/headerglass/fieldtable/wire"

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // path names a header, and optionally a place inside its table or array.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
 
 // Inspection is the current message of [Parts.Inspect]. It and its slices are valid during the call.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
 
 const (
@@ -177,7 +177,7 @@ func (w *bodyWalker) show(member *walkedMember, v body.Value) {
 	}
 
 	w.missing--
-	if w.message.BodyValuesRedacted() && member.steps.isPlaceholder(v) {
+	if member.steps.isPlaceholder(&w.message, v) {
 		return
 	}
 

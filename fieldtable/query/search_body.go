@@ -6,7 +6,7 @@ import (
 	"hash/crc32"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // bodyPhrase is the test of $body within search(). No filter can write it alone.

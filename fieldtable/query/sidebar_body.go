@@ -9,7 +9,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/heavy"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // A header's fields are counted in the scan that counts its values. Doing so for a body would parse every object twice,

@@ -9,7 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 )
 
 // maxFoundFields bounds a search for names, which an object with ids as its keys could answer with thousands.

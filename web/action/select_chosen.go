@@ -15,15 +15,15 @@ import (
 type Chosen struct {
 	// shadow stores a delivery as the explorer would have.
 	shadow sources.Batch
-	// former does that as an older release would have, whose messages a history may hold.
-	former sources.Batch
-	of     *archive.Archive
-	origin archive.Origin
-	others *otherMatches // nil if the messages were picked one by one
-	added  []identity
-	seqs   []uint64 // of added
-	left   []uint64 // of those that an action has taken
-	gone   int      // selected, but known not to be in the queue
+	// formers do that as older releases would have, whose messages a history may hold.
+	formers []*sources.Batch
+	of      *archive.Archive
+	origin  archive.Origin
+	others  *otherMatches // nil if the messages were picked one by one
+	added   []identity
+	seqs    []uint64 // of added
+	left    []uint64 // of those that an action has taken
+	gone    int      // selected, but known not to be in the queue
 
 	// Of the current reading:
 	queue stamps.Set
@@ -45,7 +45,9 @@ func NewChosen(of *archive.Archive) *Chosen {
 	if of.BodyLimit() == 0 {
 		c.shadow.BodyLimit = -1
 	}
-	c.former = sources.Batch{BodyLimit: c.shadow.BodyLimit, Redact: of.Redaction().Former()}
+	for _, former := range of.Redaction().Formers() {
+		c.formers = append(c.formers, &sources.Batch{BodyLimit: c.shadow.BodyLimit, Redact: former})
+	}
 	return c
 }
 
@@ -121,18 +123,24 @@ func (c *Chosen) awaits(key journal.Fingerprint) bool {
 }
 
 // formerKey returns the key of m in an older history, or else current. Redacting the stored message again does not give
-// the current key: its headers still quote a value that it has lost, and that can therefore not be searched.
+// the current key: it still quotes a value that it has lost, and that can therefore not be searched.
 func (c *Chosen) formerKey(m archive.Message, current journal.Fingerprint) journal.Fingerprint {
-	stored, err := copyInto(&c.former, m)
-	if err != nil {
-		return current
-	}
+	fallback := current
+	for _, former := range c.formers {
+		stored, err := copyInto(former, m)
+		if err != nil {
+			continue
+		}
 
-	key := c.identityOfStored(stored).in(c.queue, stamps.No)
-	if c.awaits(key) || (c.byKey[key] != nil && c.byKey[current] == nil) {
-		return key
+		key := c.identityOfStored(stored).in(c.queue, stamps.No)
+		if c.awaits(key) {
+			return key
+		}
+		if c.byKey[key] != nil && c.byKey[fallback] == nil {
+			fallback = key
+		}
 	}
-	return current
+	return fallback
 }
 
 // include notes that the plan takes a message that was not chosen. Its chosen twins need not be told from it.

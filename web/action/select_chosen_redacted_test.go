@@ -59,12 +59,42 @@ func TestChosenFindsAMessageWhoseHeaderQuotesARedactedValue(t *testing.T) {
 	}
 
 	delivered := store(nil)
-	for history, stored := range map[string]archive.Message{"older": store(redaction.Former()), "newer": store(redaction)} {
+	for history, stored := range map[string]archive.Message{"older": store(redaction.KeepingQuotes()), "newer": store(redaction)} {
 		c := NewChosen(archive.New(archive.Config{Redact: redaction}))
 		c.Add(stored)
 		c.reset()
 		if _, found := c.take(delivered, journal.FingerprintOf(delivered)); !found {
 			t.Errorf("the message of the %s history is not found", history)
+		}
+	}
+}
+
+func TestChosenFindsAMessageWhoseBodyQuotesARedactedValue(t *testing.T) {
+	redaction, err := archive.ParseRedaction("token")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	body := []byte(`{"error":"refused s3cr3t-token"}`)
+	size := uint64(len(body))
+	headers := map[string]any{"token": "Bearer s3cr3t-token", "whole": "no Bearer s3cr3t-token", "part": "no s3cr3t-token"}
+	header := wire.AppendContentHeaderPayload(nil, size, encode.Properties(map[string]any{"headers": headers})...)
+	store := func(r *archive.Redaction) archive.Message {
+		batch := sources.Batch{Redact: r}
+		m, err := batch.Put(wire.Delivery{Header: header, BodySize: size}, time.Unix(1, 0), body, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m
+	}
+
+	delivered := store(nil)
+	for age, release := range append([]*archive.Redaction{redaction}, redaction.Formers()...) {
+		c := NewChosen(archive.New(archive.Config{Redact: redaction}))
+		c.Add(store(release))
+		c.reset()
+		if _, found := c.take(delivered, journal.FingerprintOf(delivered)); !found {
+			t.Errorf("the message that was stored %d releases ago is not found", age)
 		}
 	}
 }

@@ -27,7 +27,7 @@ type redactedFilter struct {
 func newRedactedFilter(r *Request) *redactedFilter {
 	f := &redactedFilter{request: r}
 	f.shown.Redact = r.Redact
-	f.withQuotes.Redact = r.Redact.Former()
+	f.withQuotes.Redact = r.Redact.KeepingQuotes()
 	if r.Filter != nil && r.Filter.MayNamePlaceholder() {
 		f.guesser = newRedactionGuesser(r.Dialect)
 	}

@@ -12,11 +12,11 @@ import (
 )
 
 // asides are deliveries that cannot be stored: messages larger than a quarter of the history, and in a drain those of
-// which redaction would remove a whole wrapper. They stay unacknowledged while later ones are acknowledged.
+// which redaction would remove a whole wrapper or body. They stay unacknowledged while later ones are acknowledged.
 type asides struct {
 	mu       sync.Mutex
 	tags     []uint64 // ascending
-	wrappers int      // how many of them are there for their wrapper
+	wrappers int      // how many of them are there for redaction
 }
 
 func (a *asides) add(tag uint64) {
@@ -36,7 +36,7 @@ func (a *asides) addWrapper(tag uint64, c *Consumer) {
 	}
 }
 
-const uneditableWrapper = "a wrapper that may repeat a redacted value and is not plain JSON, so that all of it would be lost"
+const uneditableWrapper = "a wrapper or body that may hold a redacted value and cannot be edited, so that all of it would be lost"
 
 // insert keeps the order, because a batch's wrappers are found before its large messages.
 func (a *asides) insert(tag uint64) {

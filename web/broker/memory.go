@@ -72,7 +72,7 @@ func (m *memoryStore) end(tag uint64, redelivered bool) {
 
 // commit stores the message that has just arrived, unless it was stored before.
 func (m *memoryStore) commit(tag uint64, redelivered bool) {
-	if m.drained != nil && m.drained.LosesWrapper() {
+	if m.drained != nil && m.drained.LosesWhole() {
 		m.writer.Abort()
 		m.sink.aside.addWrapper(tag, m.c)
 		return

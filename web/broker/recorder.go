@@ -44,7 +44,7 @@ type recorder struct {
 	c        *Consumer
 	sink     *sink
 	redactor *archive.Redactor
-	former   *archive.Redactor // for peekedByOlderRelease
+	formers  []*archive.Redactor // for peekedByOlderRelease
 	in       chan recorded
 	waiting  atomic.Int64 // bytes of what was offered and is not on disk
 	quit     chan struct{}
@@ -76,7 +76,7 @@ func newRecorder(c *Consumer, s *sink) *recorder {
 		dedup:    deduplicator{before: c.delivered, sink: s},
 		noStream: c.refuseNoStream(),
 	}
-	sp.former = sp.redactor.Former()
+	sp.formers = sp.redactor.Formers()
 	s.holds = c.holds
 	sp.done.Go(sp.run)
 	return sp
@@ -267,7 +267,7 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			news = append(news, fresh{record: x.record, index: i})
 			continue
 		}
-		if sp.c.cfg.Mode == source.Drain && x.record.LosesWrapper(sp.redactor) {
+		if sp.c.cfg.Mode == source.Drain && x.record.LosesWhole(sp.redactor) {
 			sp.sink.aside.addWrapper(x.tag, sp.c)
 			continue
 		}

@@ -1,8 +1,10 @@
 package broker
 
 import (
+	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/history"
@@ -103,7 +105,7 @@ func (sp *recorder) peekedBeforeRestart(r *history.Record) bool {
 // Their fingerprints cover those repeats, so r must not be sealed yet, and the result is never stored.
 func (sp *recorder) peekedByOlderRelease(r *history.Record) bool {
 	m := sp.c.delivered
-	if !m.restored || m.print.route == reading.ByCopy || sp.c.cfg.Archive.Redaction() == nil {
+	if !m.restored || m.print.route == reading.ByCopy || len(sp.formers) == 0 {
 		return false
 	}
 
@@ -113,12 +115,14 @@ func (sp *recorder) peekedByOlderRelease(r *history.Record) bool {
 	}
 
 	d := r.Delivery()
-	if d.Header = sp.former.KeepingRepeats(d.Header); d.Header != nil && claim(d, r) {
+	if d.Header = sp.formers[len(sp.formers)-1].KeepingRepeats(d.Header); d.Header != nil && claim(d, r) {
 		return true
 	}
 
-	former := r.SealedCopy(sp.former)
-	return former.Redacted() && claim(former.Delivery(), former)
+	return slices.ContainsFunc(sp.formers, func(redactor *archive.Redactor) bool {
+		former := r.SealedCopy(redactor)
+		return former.Redacted() && claim(former.Delivery(), former)
+	})
 }
 
 // claim reports whether a message with this fingerprint was loaded from the history and has not

@@ -230,6 +230,40 @@ func TestNodeQuotedSecretsAreStoredOnce(t *testing.T) {
 	}
 }
 
+func TestNodeSecretsInBodiesAreStoredOnce(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.declare(t, "q", nil)
+	const header = "Bearer s3cr3t-token"
+	for _, p := range []amqp.Publishing{
+		{Headers: amqp.Table{"authorization": header}, Body: []byte(`{"auth":"Bearer s3cr3t-token"}`)},
+		{Headers: amqp.Table{"authorization": header, "error": "no " + header}, Body: []byte("\x81\xa1a\xacs3cr3t-token")},
+		{Headers: amqp.Table{"authorization": header, "error": "s3cr3t-token: cannot read plain text"}, Body: []byte("plain text")},
+		{Headers: amqp.Table{"error": "no " + header}, Body: []byte(`{"headers":{"authorization":"Bearer s3cr3t-token"},"error":"no s3cr3t-token"}`)},
+	} {
+		must(t, c.Publish("", "q", false, false, p))
+	}
+	c.ready(t, "q", 4)
+
+	origin := history.Origin{Nodes: []string{"127.0.0.1:19556"}, VHost: "/", Queue: "q"} // as in the manifests
+	for name, patterns := range map[string]string{"token": "authorization", "both": "authorization,$body"} {
+		// Release b2365a8 has peeked the same messages into this history, with the same patterns.
+		older := historyFromTestdata(t, "testdata/bodies-b2365a8/"+name)
+		newer := filepath.Join(t.TempDir(), "newer")
+		for _, dir := range []string{older, older, newer, newer} {
+			opened := openHistory(t, dir, history.Config{Source: &history.Source{Origin: origin, Mode: source.Peek}})
+			if got := c.readRedactedInto(t, opened, source.Peek, patterns, 4).Last(); got != 4 {
+				t.Fatalf("%s: the %s history has %d of 4 messages", patterns, filepath.Base(dir), got)
+			}
+			c.ready(t, "q", 4)
+		}
+
+		if files := readAll(t, newer); name == "token" && strings.Contains(files, "s3cr3t") {
+			t.Errorf("the history has a secret: %q", files)
+		}
+	}
+}
+
 func TestNodeDrainLeavesAWrapperThatCannotBeEdited(t *testing.T) {
 	t.Parallel()
 	redaction, err := archive.ParseRedaction("token")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
@@ -40,7 +41,12 @@ func (c *Consumer) withWiring(s source.Status) source.Status {
 	if s.Stored == 0 && c.cfg.sharesWith == nil {
 		routes := c.host.api.LatestRoutes()
 		s.DeadEnds = routes.DeadEndsFor(c.cfg.Queue).Sentences()
-		s.Bindings = routes.DescribeBindings(c.cfg.Queue)
+
+		var redaction *archive.Redaction
+		if c.cfg.Archive != nil {
+			redaction = c.cfg.Archive.Redaction()
+		}
+		s.Bindings = routes.DescribeBindings(c.cfg.Queue, redaction)
 	}
 	return s
 }

@@ -80,7 +80,7 @@ const (
 // NewRecord starts a record. Its body is written as it arrives, then it is sealed. It needs no more
 // than a mebibyte of memory for the body, however large that is. If the archive given to Load
 // redacts bodies, no part of the body reaches the disk, not even a temporary file. For the same reason,
-// a body that may repeat a redacted value stays in memory whole.
+// the body stays in memory whole under any other redaction, since it may repeat a redacted value.
 func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 	names := [3][]byte{d.ConsumerTag, d.Exchange, d.RoutingKey}
 	size := fixedBytes + len(d.Header)
@@ -114,6 +114,7 @@ func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 		r.most = -1 // nothing of it needs to be kept
 	} else {
 		r.body = make([]byte, 0, min(d.BodySize, bodyAhead))
+		r.mayEdit = a != nil && a.Redaction().EditsBodies()
 	}
 	return r
 }
@@ -124,10 +125,6 @@ func (r *Record) Write(chunk []byte) {
 		_, _ = r.digest.Write(chunk)
 		r.quotable = append(r.quotable, chunk[:min(len(chunk), cap(r.quotable)-len(r.quotable))]...)
 		return
-	}
-	if a := r.history.sealer.archive; r.size == 0 && a != nil && a.Redaction() != nil {
-		d := r.Delivery()
-		r.mayEdit = a.Redaction().MayEdit(&d, chunk)
 	}
 	r.size += int64(len(chunk))
 	switch {
@@ -207,10 +204,10 @@ func (r *Record) SealedCopy(redactor *archive.Redactor) *Record {
 	return &sealed
 }
 
-// LosesWrapper is [archive.Redactor.LosesWrapper] for a record that is not sealed.
-func (r *Record) LosesWrapper(redactor *archive.Redactor) bool {
+// LosesWhole is [archive.Redactor.LosesWhole] for a record that is not sealed.
+func (r *Record) LosesWhole(redactor *archive.Redactor) bool {
 	d := r.Delivery()
-	return redactor.LosesWrapper(&d, r.body)
+	return redactor.LosesWhole(&d, r.body)
 }
 
 func (r *Record) seal(spans []archive.Span, print uint64) {

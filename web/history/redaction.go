@@ -105,10 +105,10 @@ func (c *redactionCheck) changesBody(d wire.Delivery, body []byte) bool {
 	return slices.Contains(removed, archive.BodySpan()) || sha256.Sum256(body) != before
 }
 
-// changesSealedBody reads the whole body only if its beginning leaves that open.
+// changesSealedBody is changesBody for a message of a segment file.
 func (c *redactionCheck) changesSealedBody(m archive.Message) (bool, error) {
 	d := m.Delivery()
-	if m.BodyRedacted() || !c.redaction.MayEdit(&d, m.Body()) {
+	if m.BodyRedacted() || !c.redaction.EditsBodies() {
 		return false, nil
 	}
 
@@ -129,10 +129,10 @@ func (c *redactionCheck) changesLoggedBody(h head, w *window, at int64, f frame)
 	size := bodySize(w, at, f)
 
 	var body []byte
-	for int64(len(body)) < size {
+	for c.redaction.EditsBodies() && int64(len(body)) < size {
 		p := w.from(from+int64(len(body)), 1)
 		p = p[:min(int64(len(p)), size-int64(len(body)))]
-		if len(p) == 0 || (len(body) == 0 && !c.redaction.MayEdit(&d, p)) {
+		if len(p) == 0 {
 			break
 		}
 		body = append(body, p...)

@@ -10,10 +10,12 @@ type Edit struct {
 type form uint8
 
 const (
-	asterisks  form = iota // between the quotes of a string
-	asString               // "***"
-	asOpenText             // "***, where the text ends inside the value
-	asZero                 // 0 and spaces, where there is no room for a string
+	asterisks    form = iota // between the quotes of a string
+	asString                 // "***"
+	asOpenText               // "***, where the text ends inside the value
+	asZero                   // 0 and spaces, where there is no room for a string
+	asPacked                 // a string of MessagePack
+	asOpenPacked             // the same, where the data ends inside the value
 )
 
 // Apply overwrites a text that is equal to the one in which e was found.
@@ -35,7 +37,17 @@ func (e Edit) Apply(text []byte) {
 		value[0] = '"'
 	case asZero:
 		value[0] = '0'
+	case asPacked:
+		beginPackedString(value)
+	case asOpenPacked:
+		value[0] = packedStr32 // the asterisks after it are a length of 700 MB
 	}
+}
+
+func (e Edit) movedBy(offset int) Edit {
+	e.From += offset
+	e.To += offset
+	return e
 }
 
 // appendEdit adds the value that has just ended. Null and "" have nothing to hide.

@@ -14,7 +14,13 @@ func (f *finder) quoted(in scope) {
 	if closed {
 		raw = raw[:len(raw)-1]
 	}
-	if !f.beginsContainer(raw) || in.quoting == maxQuoting {
+	if !f.beginsContainer(raw) {
+		return
+	}
+	if in.quoting == maxQuoting {
+		if f.Member != nil {
+			f.edits = f.appendEdit(f.edits, from-1, closed)
+		}
 		return
 	}
 

@@ -1,6 +1,6 @@
 // Package repeats finds the places where JSON text repeats the headers and properties of a message, as the wrappers of
 // EasyNetQ, MassTransit and Sneakers do, and overwrites them. The text keeps its length, and valid JSON stays valid. It
-// also finds the verbatim repeats of such values in any text.
+// also finds the named members of JSON and MessagePack, and the verbatim repeats of all such values in any text.
 //
 // The text is a publisher's, and may be truncated or damaged. So nothing is validated, and the search goes on after
 // whatever it does not understand.
@@ -21,6 +21,8 @@ type Rules struct {
 	Header func(name []byte) bool
 	// Properties are names such as user_id, which also stands for UserId and user-id.
 	Properties []string
+	// Member reports the same of a member at any depth. It may be nil.
+	Member func(name []byte) bool
 	// Former finds only what release c38b438 did.
 	Former bool
 }
@@ -39,7 +41,7 @@ type Place struct {
 }
 
 const (
-	// maxDepth bounds the recursion. A value that lies deeper below "headers" is overwritten.
+	// maxDepth bounds the recursion. A value that lies deeper, and may hold a wanted one, is overwritten.
 	maxDepth = 1000
 	// maxQuoting is how often JSON may be quoted as a string inside JSON. Each level is a copy.
 	maxQuoting = 4
@@ -139,7 +141,7 @@ func (f *finder) value(in scope) {
 	first := f.text[f.at]
 
 	switch {
-	case in.depth > maxDepth && in.headers:
+	case in.depth > maxDepth && (in.headers || f.Member != nil):
 		f.remove()
 	case in.depth > maxDepth:
 		f.skip()
@@ -200,7 +202,7 @@ func (f *finder) object(in scope) {
 		from := f.at
 		inner := f.scopeOf(name, in)
 		wraps = wraps || (inner.list && f.text[from] != '[')
-		if (in.headers && f.Header(name)) || (in.deaths && f.isExpiration(name)) {
+		if (in.headers && f.Header(name)) || (in.deaths && f.isExpiration(name)) || (f.Member != nil && f.Member(name)) {
 			f.remove()
 			continue
 		}

@@ -44,6 +44,18 @@ func AppendSecret(secrets []Secret, s Secret) []Secret {
 	return append(secrets, s)
 }
 
+// AppendCredentials adds what follows "Bearer " or "Basic " in any of the secrets, since an error may quote only that.
+func AppendCredentials(secrets []Secret) []Secret {
+	for _, s := range secrets {
+		scheme, credentials, _ := bytes.Cut(s.Text, []byte(" "))
+		if bytes.EqualFold(scheme, []byte("Bearer")) || bytes.EqualFold(scheme, []byte("Basic")) {
+			s.Text = credentials
+			secrets = AppendSecret(secrets, s)
+		}
+	}
+	return secrets
+}
+
 // Range is the bytes from From up to To.
 type Range struct{ From, To int }
 
@@ -54,11 +66,7 @@ func FindVerbatim(data []byte, texts []Range, secrets []Secret) []Edit {
 		return nil
 	}
 
-	found, ok := probeEach(data, texts, secrets)
-	if !ok {
-		found = lookUpAll(data, texts, secrets)
-	}
-	found = merged(found)
+	found := locate(data, texts, secrets)
 
 	var edits []Edit
 	for _, text := range texts {
@@ -72,6 +80,14 @@ func FindVerbatim(data []byte, texts []Range, secrets []Secret) []Edit {
 		found = found[n:]
 	}
 	return edits
+}
+
+func locate(data []byte, texts []Range, secrets []Secret) []Range {
+	found, ok := probeEach(data, texts, secrets)
+	if !ok {
+		found = lookUpAll(data, texts, secrets)
+	}
+	return merged(found)
 }
 
 // probeEach reports false if it would take too long.

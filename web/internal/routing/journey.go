@@ -40,7 +40,7 @@ func (m *Model) journeyOf(stored archive.Message) *journey {
 	j := &journey{
 		headers: fieldtable.View(encoded, fieldtable.RabbitMQ()),
 		removed: removedHeaders(message),
-		redacts: stored.Origin().Redacts() || stored.Redacted(),
+		redacts: stored.Origin().Redaction() != nil || stored.Redacted(),
 	}
 
 	keys := envelopeOf(Message{Key: string(message.RoutingKey()), Headers: encoded, Hidden: j.isRemoved}).keys

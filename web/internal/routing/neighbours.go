@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -49,7 +50,8 @@ func (m *Model) destinationsOf(x *indexedExchange) (all []destination) {
 }
 
 // DescribeBindings returns the bindings of a queue to the exchanges of applications. It is nil if they are unknown.
-func (m *Model) DescribeBindings(queue string) []source.Binding {
+// What a binding wants of a redacted header is hidden, since every message in the queue has that value. r may be nil.
+func (m *Model) DescribeBindings(queue string, r *archive.Redaction) []source.Binding {
 	if m.facts.Bindings == nil || m.queues[queue] == nil {
 		return nil
 	}
@@ -57,7 +59,7 @@ func (m *Model) DescribeBindings(queue string) []source.Binding {
 	described := []source.Binding{}
 	for _, b := range m.BindingsOf(queue) {
 		if x := m.exchanges[b.Source]; !x.ForRedrives {
-			described = append(described, source.Binding{Exchange: b.Source, Match: matchOf(b, x.Type)})
+			described = append(described, source.Binding{Exchange: b.Source, Match: matchOf(b, x.Type, r)})
 		}
 	}
 
@@ -67,7 +69,7 @@ func (m *Model) DescribeBindings(queue string) []source.Binding {
 	return slices.Compact(described)
 }
 
-func matchOf(b *Binding, exchangeType string) string {
+func matchOf(b *Binding, exchangeType string, r *archive.Redaction) string {
 	switch {
 	case exchangeType == Fanout:
 		return ""
@@ -81,7 +83,12 @@ func matchOf(b *Binding, exchangeType string) string {
 	for scan := fieldtable.View(b.Arguments, fieldtable.RabbitMQ()).Scan(); len(b.Arguments) > 0 && scan.Next(); {
 		value := scan.Value()
 		text := string(value.AppendText(nil))
-		if value.Kind() == fieldtable.KindLongStr { // the string "2" does not match the number
+		switch kind := value.Kind(); {
+		case r.RedactsHeader(scan.Name()) && string(scan.Name()) != "x-match":
+			text = "(redacted)"
+		case r != nil && (kind == fieldtable.KindTable || kind == fieldtable.KindArray): // a redacted name may be inside
+			text = "(" + describe(value) + ")"
+		case kind == fieldtable.KindLongStr: // the string "2" does not match the number
 			text = strconv.Quote(valueText(value))
 		}
 		arguments = append(arguments, string(scan.Name())+" = "+text)

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
 )
 
 func neighbourhood() *Model {
@@ -39,11 +42,35 @@ func TestLeadsTo(t *testing.T) {
 
 func TestDescribeBindings(t *testing.T) {
 	for queue, want := range map[string]string{"work": "[{fan } {in b}]", "unrouted": "[{rest v = 2}]", "alone": "[]"} {
-		if got := neighbourhood().DescribeBindings(queue); got == nil || fmt.Sprint(got) != want {
+		if got := neighbourhood().DescribeBindings(queue, nil); got == nil || fmt.Sprint(got) != want {
 			t.Errorf("%s: got %#v, want %s", queue, got, want)
 		}
 	}
-	if got := neighbourhood().DescribeBindings("unlisted"); got != nil {
+	if got := neighbourhood().DescribeBindings("unlisted", nil); got != nil {
 		t.Errorf("a queue that is not listed: got %v, want nil", got)
+	}
+}
+
+func TestDescribeBindings_HidesRedactedValues(t *testing.T) {
+	redaction, err := archive.ParseRedaction("tenant,x-*")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	arguments := encode.Table(func(e *encode.Encoder) {
+		e.Str("x-match", "all")
+		e.Str("Tenant", "acme")
+		e.Str("region", "eu")
+		e.Array("tenants", func(e *encode.Encoder) { e.Str("", "acme") })
+	})
+	m := New(Facts{
+		Exchanges: []Exchange{plainExchange("in", Headers)},
+		Queues:    []Queue{{Name: "work"}},
+		Bindings:  []Binding{{Source: "in", Destination: "work", Arguments: arguments}},
+	})
+
+	const want = `[{in x-match = "all", Tenant = (redacted), region = "eu", tenants = (an array)}]`
+	if got := fmt.Sprint(m.DescribeBindings("work", redaction)); got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/printable"
 )
 
 // This file recognizes compressed data that Decoder does not unpack. Taken for the content, such data would pass
@@ -57,9 +60,9 @@ func isPlainText(b []byte) bool {
 	return utf8.Valid(b)
 }
 
-// IsCompressionHeader reports whether a header of this name may describe the body's compression, as compression,
+// isCompressionHeader reports whether a header of this name may describe the body's compression, as compression,
 // x-compressed, Content-Encoding and rbs2-content-encoding do.
-func IsCompressionHeader(name []byte) bool {
+func isCompressionHeader(name []byte) bool {
 	for i, c := range name {
 		if c != 'c' && c != 'C' {
 			continue
@@ -73,18 +76,40 @@ func IsCompressionHeader(name []byte) bool {
 	return false
 }
 
-// IsCompressedByHeader reports whether the last body is still compressed, given a header that [IsCompressionHeader]
+// isCompressedByHeader reports whether the last body is still compressed, given a header that isCompressionHeader
 // accepts. The header is harmless on text: a consumer has decompressed the body and kept it.
-func (d *Decoder) IsCompressedByHeader(name, value []byte) bool {
+func (d *Decoder) isCompressedByHeader(name, value []byte) bool {
 	if string(name) == "compression" && isCeleryCompression(string(value)) && !utf8.Valid(d.undecompressed) {
 		return true
 	}
 	return d.isCompressedAs(string(value))
 }
 
-// IsCompressedByType is like IsCompressedByHeader for a content type such as application/zip.
-func (d *Decoder) IsCompressedByType() bool {
-	return d.declared.compressedType && d.isCompressedAs(d.declared.contentType)
+// IsStillCompressed reports whether a header or the content type declares a compression of the last body that was not
+// undone. Some frameworks use a header, and leave the properties as they are for the content.
+func (d *Decoder) IsStillCompressed(headers fieldtable.Table) bool {
+	if !d.MayBeCompressed() {
+		return false
+	}
+	if d.declared.compressedType && d.isCompressedAs(d.declared.contentType) {
+		return true
+	}
+
+	for field, err := range headers.All() {
+		if err == nil && isCompressionHeader(field.Name) && d.isCompressedByHeader(field.Name, HeaderText(field.Value)) {
+			return true
+		}
+	}
+	return false
+}
+
+// HeaderText returns a string, or a byte array that is printable.
+func HeaderText(value fieldtable.Value) []byte {
+	if text, ok := printable.Bytes(value); ok {
+		return text
+	}
+	text, _ := value.Text()
+	return text
 }
 
 func (d *Decoder) isCompressedAs(declared string) bool {

@@ -13,16 +13,19 @@ import (
 // ParserFor returns the test of whether a decoded body has the syntax of a content type. It is nil unless that is
 // JSON or XML.
 func ParserFor(contentType []byte) func(text []byte) bool {
-	mediaType, _, _ := bytes.Cut(contentType, []byte(";"))
-	syntax := bytes.TrimSpace(mediaType[bytes.LastIndexAny(mediaType, "/+")+1:])
-
-	switch {
+	switch syntax := syntaxOf(contentType); {
 	case bytes.EqualFold(syntax, []byte("json")):
 		return parsesAsJSON
 	case bytes.EqualFold(syntax, []byte("xml")):
 		return parsesAsXML
 	}
 	return nil
+}
+
+// syntaxOf returns the subtype of a content type, or its suffix after a +.
+func syntaxOf(contentType []byte) []byte {
+	mediaType, _, _ := bytes.Cut(contentType, []byte(";"))
+	return bytes.TrimSpace(mediaType[bytes.LastIndexAny(mediaType, "/+")+1:])
 }
 
 // ParsesAsBatch reports whether a batch of Spring AMQP consists of bodies that parse, each after its length.
