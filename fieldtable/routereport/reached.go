@@ -1,6 +1,7 @@
 package routereport
 
-// Reached is who got a message at the time that it was published. The zero value says that this is unknown.
+// Reached is where a message was routed when it was published. A full queue may have refused it.
+// The zero value says that this is unknown.
 type Reached struct {
 	// Queues are by name, without those of headerglass's own copies.
 	Queues []string

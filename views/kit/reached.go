@@ -10,7 +10,7 @@ import (
 // mostReached is how many queues ReachedInFull names.
 const mostReached = 20
 
-// Receivers names who got a message. It is empty if that is unknown.
+// Receivers names where a message was routed. It is empty if that is unknown.
 func Receivers(r routereport.Reached) []string {
 	if r.Nobody {
 		return []string{"no queue"}
@@ -35,12 +35,12 @@ func ReachedInFull(r routereport.Reached) string {
 	}
 
 	if len(r.Unconfirmed) > 0 {
-		text += " (the broker had not listed such a queue at that time: it was new, or did not exist)"
+		text += " (no listing of that time has such a queue: it lived only briefly, or did not exist)"
 	}
 	return text
 }
 
-// ReachedPath names the column with the queues that got a message.
+// ReachedPath names the column with the queues to which a message was routed.
 const ReachedPath = "$reached"
 
 // reachedLetters is the length up to which that column names further queues.

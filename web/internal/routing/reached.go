@@ -17,7 +17,7 @@ const CopyPrefix = "headerglass.copy."
 // IsDirectReplyTo reports whether a key names no queue, but a consumer to which the default exchange delivers.
 func IsDirectReplyTo(key string) bool { return strings.HasPrefix(key, "amq.rabbitmq.reply-to") }
 
-// Reached returns who got a message that was stored as it was published: by the firehose's record if it is traced,
+// Reached returns where a message was routed that was stored as it was published: by the firehose's record if it is traced,
 // and else by the bindings of that time.
 func (t *Timeline) Reached(stored archive.Message) routereport.Reached {
 	t.mu.RLock()
@@ -65,10 +65,10 @@ func (t *Timeline) reachedByTrace(wrapper archive.Message) (r routereport.Reache
 			continue
 		}
 
-		switch existed := t.existed(name, wrapper.Received()); {
-		case !byDefault, existed == Yes:
+		switch {
+		case !byDefault, t.wasListed(name, wrapper.Received()):
 			r.Queues = append(r.Queues, name)
-		case existed == Unknown && name != "":
+		case name != "":
 			r.Unconfirmed = append(r.Unconfirmed, name)
 		}
 	}

@@ -101,13 +101,14 @@ func TestReachedHoldsForTheTimeOfTheMessage(t *testing.T) {
 		"a direct reply":            {tracedAt(t, 5, "", reply, reply), reached{Caller: true}},
 		"a direct reply, unlisted":  {tracedAt(t, 5, "", reply), reached{Caller: true}},
 		"to a queue":                {tracedAt(t, 55, "", "audit", "audit"), queues("audit")},
-		"to a misspelt queue":       {tracedAt(t, 5, "", "audti", "audti"), reached{Nobody: true}},
+		"to a misspelt queue":       {tracedAt(t, 5, "", "audti", "audti"), reached{Unconfirmed: []string{"audti"}}},
 		"to one not listed yet":     {tracedAt(t, 55, "", "fresh", "fresh"), reached{Unconfirmed: []string{"fresh"}}},
 		"to a brief reply queue":    {tracedAt(t, 5, "", "amq.gen-x", "amq.gen-x"), reached{Unconfirmed: []string{"amq.gen-x"}}},
-		"before a queue's life":     {tracedAt(t, 5, "", "late", "late"), reached{Nobody: true}},
+		"to no name":                {tracedAt(t, 5, "", "", ""), reached{Nobody: true}},
+		"before a queue's life":     {tracedAt(t, 5, "", "late", "late"), reached{Unconfirmed: []string{"late"}}},
 		"in a deleted queue's life": {tracedAt(t, 25, "", "late", "late"), queues("late")},
 		"at its end":                {tracedAt(t, 35, "", "late", "late"), reached{Unconfirmed: []string{"late"}}},
-		"after it":                  {tracedAt(t, 45, "", "late", "late"), reached{Nobody: true}},
+		"after it":                  {tracedAt(t, 45, "", "late", "late"), reached{Unconfirmed: []string{"late"}}},
 	} {
 		if got := timeline.Reached(tc.message); !reflect.DeepEqual(got, tc.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 )
@@ -25,8 +24,6 @@ type Timeline struct {
 	mu      sync.RWMutex
 	periods []period // oldest first
 	queues  map[string]lifetime
-	// queuesSince is from when on a queue without a lifetime was in no listing.
-	queuesSince time.Time
 }
 
 // period is a run of listings with the same exchanges and bindings.
@@ -38,9 +35,7 @@ type period struct {
 // lifetime is when a queue was listed.
 type lifetime struct {
 	first, last time.Time
-	// absentBefore and absentAfter are the listings next to those. They are zero if there is none.
-	absentBefore, absentAfter time.Time
-	isCopy                    bool
+	isCopy      bool
 }
 
 // Record adds a complete model, listed at a time that is after that of the last call.
@@ -94,34 +89,19 @@ func (t *Timeline) recordQueues(m *Model, at time.Time) {
 	if t.queues == nil {
 		t.queues = map[string]lifetime{}
 	}
-	if t.queuesSince.IsZero() {
-		t.queuesSince = at
-	}
 
 	for _, q := range m.facts.Queues {
 		life := t.queues[q.Name]
-		if life.first.IsZero() {
-			life.absentBefore = t.lastListing()
-		}
-		if life.first.IsZero() || !life.absentAfter.IsZero() { // of a queue that comes back, the earlier life is forgotten
+		if life.first.IsZero() || life.last.Before(t.lastListing()) { // of a queue that comes back, the earlier life is forgotten
 			life.first = at
 		}
 		life.last = at
-		life.absentAfter = time.Time{}
 		life.isCopy = life.isCopy || q.Copy
 		t.queues[q.Name] = life
 	}
 
-	for name, life := range t.queues {
-		if life.last.Before(at) && life.absentAfter.IsZero() {
-			life.absentAfter = at
-			t.queues[name] = life
-		}
-	}
-
 	if len(t.queues)-len(m.facts.Queues) > maxGoneQueues {
 		maps.DeleteFunc(t.queues, func(_ string, life lifetime) bool { return life.last.Before(at) && !life.isCopy })
-		t.queuesSince = at
 	}
 }
 
@@ -141,19 +121,10 @@ func (t *Timeline) modelsAt(at time.Time) []*Model {
 	return nil
 }
 
-// existed reports whether there was a queue of this name at a time.
-func (t *Timeline) existed(queue string, at time.Time) Answer {
-	life, listed := t.queues[queue]
-	stillListed := listed && life.absentAfter.IsZero()
-	switch {
-	case !listed:
-		// The broker names a queue only when it is declared, so such a one has lived between two listings.
-		serverNamed := strings.HasPrefix(queue, "amq.gen-")
-		return noIf(!serverNamed && at.After(t.queuesSince) && at.Before(t.lastListing()))
-	case at.Before(life.first):
-		return noIf(at.After(t.queuesSince) && at.Before(life.absentBefore))
-	case !at.After(life.last), stillListed && at.Sub(life.last) < listingLifetime:
-		return Yes
-	}
-	return noIf(!stillListed && at.After(life.absentAfter) && at.Before(t.lastListing()))
+// wasListed reports whether the listings around a time had a queue. Their silence proves nothing: a reply queue can
+// live between two of them.
+func (t *Timeline) wasListed(queue string, at time.Time) bool {
+	life := t.queues[queue]
+	stillListed := life.last.Equal(t.lastListing()) && at.Sub(life.last) < listingLifetime
+	return !at.Before(life.first) && (!at.After(life.last) || stillListed)
 }
