@@ -63,7 +63,12 @@ func (s *Server) showConversation(ctx context.Context, p *listing.Page, req *par
 	l.Empty = emptyReason(req.View, *req)
 	p.Bar.Explain = &c.Found.Explain
 
-	p.Conversation = &listing.Conversation{Turns: s.turns(req, &c, l.Rows), Live: c.Live, TimedOut: c.TimedOut, Outside: c.Outside}
+	p.Conversation = &listing.Conversation{
+		Turns: s.turns(req, &c, l.Rows), Live: c.Live, TimedOut: c.TimedOut, Outside: c.Outside, Cut: c.Cut, Untraced: c.Untraced,
+	}
+	for _, id := range c.OtherIDs {
+		p.Conversation.OtherIDs = append(p.Conversation.OtherIDs, listing.OtherID(id))
+	}
 	if c.Stopped {
 		p.Conversation.StoppedAt = min(len(c.Found.Messages), conversation.MaxMessages)
 	}

@@ -144,7 +144,7 @@ func TestFollowShowsNestedCallsAndARetry(t *testing.T) {
 		"43 ms tax request cart",
 		"136 ms ↩ tax reply after 93 ms vat",
 		"146 ms ↩ pricing reply after 146 ms total",
-		"150 ms stock no reply seen sku",
+		"150 ms stock no reply with this id sku",
 		"700 ms shop → created seen in audit order",
 		"710 ms shop → paid order",
 		"8.0 s retry again: retries 0 → 1 compare order",
@@ -165,7 +165,7 @@ func TestFollowLeavesOutTheCallsOfStrangers(t *testing.T) {
 		)
 
 		page, _ := f.follow("/s/orders/m/1")
-		page.wantTold("0 rpc no reply seen a")
+		page.wantTold("0 rpc no reply with this id a")
 		page, _ = f.follow("/s/orders/m/3")
 		page.wantTold("0 rpc request b", "19 ms ↩ rpc reply after 19 ms for b")
 	}
@@ -232,7 +232,7 @@ func TestNoReplySeenNeedsEveryPublicationSinceTheRequest(t *testing.T) {
 
 			page, _ := f.follow("/s/orders/m/1")
 			page.wantText("<span>request</span>")
-			if strings.Contains(string(page.body), "no reply seen") {
+			if strings.Contains(string(page.body), "no reply with this id") {
 				t.Error("the page says that no reply was seen")
 			}
 		})
@@ -294,8 +294,8 @@ func TestFollowLeavesOutRedactedIDs(t *testing.T) {
 	)
 
 	page, filter := f.follow("/s/orders/m/1")
-	if filter != "$message_id = 'ORD-1'" {
-		t.Errorf("got the filter %s, want only the message id", filter)
+	if !strings.Contains(filter, "$message_id = 'ORD-1'") || strings.Contains(filter, "9d76") || strings.Contains(filter, "anywhere") {
+		t.Errorf("got the filter %s, want no id but the message id", filter)
 	}
 	page.wantTold("0 rpc request redacted")
 

@@ -400,7 +400,7 @@ func (p *newcomer) takeTrafficPictures() {
 
 	time.Sleep(replyPatience)
 	p.open("/follow?m=5")
-	p.reads("#rows", "no reply seen")
+	p.reads("#rows", "no reply with this id")
 	save("follow", 420)
 
 	p.open("/")

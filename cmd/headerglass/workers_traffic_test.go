@@ -212,7 +212,7 @@ func (j *trafficJourney) followRequest() {
 	const turns = `$$("#rows tr").map((row) => [row.querySelector(".to"), ...row.querySelectorAll(".turn-notes > span")]
 		.map((part) => part.innerText.replace(/\s+/g, " ").trim()).join(": ").replace(/after .*/, "after …")).join("\n")`
 	j.Await("the conversation has each publication once", turns, strings.Join([]string{
-		"pricing.rpc: request", "tax.rpc: request", "↩tax.rpc: reply after …", "↩pricing.rpc: reply after …", "stock.rpc: no reply seen",
+		"pricing.rpc: request", "tax.rpc: request", "↩tax.rpc: reply after …", "↩pricing.rpc: reply after …", "stock.rpc: no reply with this id",
 		`notify → "": seen in notify.sms`, `notify → "": no queue`, "partners → unknown: seen in unrouted",
 		"shop.events → order.created: seen in audit, billing.orders",
 		"billing.retry → order.created: seen in billing.orders: again: retries 0 → 1: compare",

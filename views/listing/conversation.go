@@ -21,7 +21,15 @@ type Conversation struct {
 	TimedOut  bool
 	// Outside counts the requests and replies of the rows that the filter leaves out.
 	Outside int
+	// Cut is set if the filter has no room for those.
+	Cut bool
+	// Untraced is set if nested calls cannot be found. OtherIDs are then offered instead of a trace id.
+	Untraced bool
+	OtherIDs []OtherID
 }
+
+// OtherID is a header's name, and the condition that selects its value.
+type OtherID struct{ Name, Condition string }
 
 // Turn is the part of one message in a conversation.
 type Turn struct {

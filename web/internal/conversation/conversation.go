@@ -1,8 +1,8 @@
 // Package conversation finds the messages that belong together, and says how: which are the same message, and which
 // reply answers which request.
 //
-// A call is a request with its reply. The reply has the request's correlation_id, and its reply_to as the routing key.
-// The id alone is not enough: many clients count from 1, or send a constant.
+// A call is a request with its reply. The reply's correlation_id is the request's correlation_id or message_id, and its
+// routing key is the request's reply_to. The id alone is not enough: many clients count from 1, or send a constant.
 package conversation
 
 import (
@@ -32,6 +32,11 @@ type Conversation struct {
 	Stopped, TimedOut bool
 	// Outside counts the requests and replies of its entries that the filter does not select.
 	Outside int
+	// Cut is set if the filter has no room for those.
+	Cut bool
+	// Untraced is set if no entry has a trace id, and the filter follows none of their OtherIDs.
+	Untraced bool
+	OtherIDs []OtherID
 	// Live is set if every entry was seen as it was published, so that the times between them are true.
 	Live bool
 }
@@ -52,7 +57,7 @@ type Entry struct {
 	IsRequest, IsReply bool
 	// Request is what a reply answers. It is nil if that is unknown.
 	Request *Entry
-	// Unanswered is set if a reply to this request would have been seen, and none was.
+	// Unanswered is set if a reply with this request's id would have been seen, and none was.
 	Unanswered bool
 
 	ids
@@ -99,9 +104,11 @@ func Of(ctx context.Context, v sources.View, q sources.Query) (c Conversation, e
 	}
 
 	c.Outside = countOutside(all)
+	c.Cut = c.Outside > 0 && isFull(q.Filter.String())
 	c.Live = !slices.ContainsFunc(c.Entries, func(e *Entry) bool { return !e.live })
 	r.order(c.Entries)
 	linkRepeats(c.Entries)
+	c.OtherIDs, c.Untraced = otherIDs(c.Entries, q.Filter.String())
 	return c, nil
 }
 

@@ -50,13 +50,19 @@ func traceOf(m archive.Message, d *fieldtable.Dialect) string {
 
 // mayAnswer reports whether the message has the id and the key that a reply to the request must have.
 func (i *ids) mayAnswer(request *ids) bool {
-	if i.correlation == "" || i.correlation != request.correlation || request.replyTo == "" {
+	hasID := i.correlation != "" && (i.correlation == request.correlation || i.correlation == request.message)
+	if !hasID || request.replyTo == "" {
 		return false
 	}
 	if request.replyTo == directReplyTo { // every client writes that, so only the id can tell whose reply it is
 		return isDirectReply(i.key) && !isCounter(i.correlation)
 	}
 	return i.key == request.replyTo
+}
+
+// inOtherTrace reports whether both have a trace id, and those differ.
+func (i *ids) inOtherTrace(other *ids) bool {
+	return i.trace != other.trace && i.trace != "" && other.trace != ""
 }
 
 func isDirectReply(key string) bool { return strings.HasPrefix(key, directReplyTo+".") }

@@ -50,6 +50,7 @@ func likeliest(reply *Entry, requests []*Entry, answered map[*Entry]bool) []*Ent
 		}
 	}
 
+	prefer(func(request *Entry) bool { return request.correlation == reply.correlation })
 	prefer(func(request *Entry) bool { return reply.trace != "" && request.trace == reply.trace })
 
 	// The order of reading says nothing about a backlog.

@@ -97,23 +97,27 @@ func (r *reader) lookUp(ctx context.Context, of []appearance, condition func([]a
 // those for a reply.
 func (r *reader) counterparts(ctx context.Context, matches []appearance) (_ []appearance, complete bool, _ error) {
 	return r.lookUp(ctx, matches, func(some []appearance) string {
-		var correlations, addresses, replyKeys []string
+		var callIDs, addresses, replyKeys []string
 		for _, a := range some {
-			if a.correlation != "" {
-				correlations = append(correlations, a.correlation)
+			if a.replyTo != "" {
+				callIDs = append(callIDs, a.ids.message)
+			}
+			if a.correlation != "" || a.replyTo != "" {
+				callIDs = append(callIDs, a.correlation)
 				addresses = append(addresses, a.replyTo, a.key)
 				replyKeys = append(replyKeys, a.replyTo)
 			}
 		}
-		if len(correlations) == 0 {
+		hasID := anyOf([]string{oneOf("$correlation_id", callIDs), oneOf("$message_id", callIDs)})
+		if hasID == "" {
 			return ""
 		}
 
 		inCall := []string{oneOf("$reply_to", append(addresses, directReplyTo)), oneOf("$routing_key", replyKeys)}
 		if slices.Contains(replyKeys, directReplyTo) {
-			inCall = append(inCall, "$routing_key LIKE "+query.Text(directReplyTo+".%"))
+			inCall = append(inCall, isKeyOfReply(directReplyTo))
 		}
-		return oneOf("$correlation_id", correlations) + " AND (" + anyOf(inCall) + ")"
+		return "(" + hasID + ") AND (" + anyOf(inCall) + ")"
 	})
 }
 
@@ -183,7 +187,7 @@ func (r *reader) readFrom(m archive.Message) string {
 func (r *reader) missesReply(e *Entry) bool {
 	// A slash is how Spring names an exchange with a key, and a reply to that has another key.
 	cannotTell := e.correlation == "" || e.replyTo == directReplyTo || (strings.Contains(e.replyTo, "/") && !isDirectReply(e.replyTo))
-	if !e.IsRequest || e.mayHaveReply || cannotTell {
+	if !e.IsRequest || e.IsReply || e.mayHaveReply || cannotTell {
 		return false
 	}
 

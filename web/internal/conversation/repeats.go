@@ -78,10 +78,25 @@ func (e *Entry) repeats(other *Entry) bool {
 	}
 
 	isRetry := e.progress != other.progress
-	if id := a.ids.message; id != "" {
-		return a.hasBodyOf(b) || (isRetry && !isCounter(id))
+	switch id := a.ids.message; {
+	case id != "" && isCounter(id):
+		toOtherCaller := a.correlation != "" && a.key != b.key
+		return a.hasBodyOf(b) && (isRetry || (!toOtherCaller && !a.inOtherTrace(&b.ids)))
+	case id != "":
+		return a.hasBodyOf(b) || isRetry
 	}
 
 	sameRoute := a.exchange == b.exchange && a.key == b.key && len(a.message.Body()) > 0
 	return a.trace == b.trace && a.hasBodyOf(b) && (sameRoute || isRetry)
+}
+
+// isAppearanceOf is repeats for messages of one message id. Where that id is unique, it also accepts a message that a
+// consumer has published again without the other ids.
+func (e *Entry) isAppearanceOf(other *Entry) bool {
+	if e == other || e.repeats(other) {
+		return true
+	}
+
+	isUnique := e.message != "" && e.message == other.message && !isCounter(e.message)
+	return isUnique && (e.progress != other.progress || e.appearances[0].hasBodyOf(&other.appearances[0]))
 }
