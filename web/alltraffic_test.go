@@ -55,7 +55,7 @@ func withTraffic(t *testing.T, all bool, redact string) *fixture {
 		}
 	})
 
-	f.add(traceOf("events", "order.paid", []string{"<b>billing", "amq.gen-ours"}, "channel", "web", "token", "s3cret"))
+	f.add(traceOf("events", "order.paid", []string{"<b>billing", "amq.gen-ours", "headerglass.copy.X"}, "channel", "web", "token", "s3cret"))
 	f.add(traceOf("notify", "sms", nil, "tenant", "acme"))
 	f.add(traceOf("", "amq.rabbitmq.reply-to.g1", []string{"amq.rabbitmq.reply-to.g1"}))
 	f.add(message{exchange: "events", key: "stock.low", headers: table("channel", "app")})
@@ -108,19 +108,27 @@ func TestTheTraceStandsApartInTheSidebar(t *testing.T) {
 	f := withTraffic(t, true, "")
 	var got []string
 	for n := range f.sidebarOf("/").Descendants() {
-		if name, listed := attr(n, "data-name"); listed && !strings.HasPrefix(name, "$") {
+		if name, listed := attr(n, "data-name"); listed && (!strings.HasPrefix(name, "$") || strings.HasPrefix(name, "$trace.")) {
 			got = append(got, name)
 		} else if n.Data == "h2" {
 			got = append(got, strings.TrimSpace(text(n))+":")
 		}
 	}
-	want := []string{"Headers:", "channel", "tenant", "token", "Properties:", "Trace:", "routed_queues", "user", "Body:"}
+	want := []string{
+		"Headers:", "channel", "tenant", "token", "Properties:",
+		"Trace:", "$trace.routed_queues", "$trace.user", "$trace.connection", "$trace.channel", "$trace.node", "Body:",
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 
-	f.wantValues("/?facet=channel", "channel = 'app' 1", "channel = 'web' 1")
-	for filter, rows := range map[string]int{"user = checkout": 3, "channel = 7": 2, "routed_queues[*] = '<b>billing'": 1} {
+	f.wantValues("/?facet=channel", "channel = 'app' 1", "channel = 'web' 1", "channel IS NULL 2")
+	f.wantValues("/?facet=$trace.user", "$trace.user = 'checkout' 3", "$trace.user IS NULL 1")
+	f.get("/?facet=$trace.routed_queues").wantText("billing").wantUnnamed("headerglass.copy")
+	for filter, rows := range map[string]int{
+		"$trace.user = checkout": 3, "$trace.channel = 7": 3, "$trace.routed_queues[*] = '<b>billing'": 1,
+		"user IS NULL": 4, "channel <> web": 1, "channel = 7": 0,
+	} {
 		if got := f.get("/?q=" + url.QueryEscape(filter)).rows(); len(got) != rows {
 			t.Errorf("%s: got the rows %q, want %d", filter, got, rows)
 		}
@@ -153,5 +161,47 @@ func TestAllTrafficKeepsRedactedValuesOut(t *testing.T) {
 
 	if got := f.get("/?view=list").firstCells(3)[3]; got != "events|order.paid|" {
 		t.Errorf("with its queues redacted: got %q, want a blank cell", got)
+	}
+}
+
+func TestASavedFilterOnATracesFieldGetsAHint(t *testing.T) {
+	f := withTraffic(t, true, "")
+	for filter, meant := range map[string]string{
+		"user = checkout":                    "$trace.user = ",
+		"NOT EXISTS(user)":                   "$trace.user",
+		"routed_queues[*] = '<b>billing'":    "$trace.routed_queues[*] = ",
+		"routing_keys = sms":                 "$trace.routing_keys = ",
+		`"properties".headers.tenant = acme`: "no prefix",
+	} {
+		f.get("/?q=" + url.QueryEscape(filter)).wantText(meant)
+	}
+}
+
+func TestTheAPIAndCSVHaveTheApplicationsMessage(t *testing.T) {
+	f := withTraffic(t, true, "")
+	for _, path := range []string{"/api/messages?cols=$trace.user", "/api/messages/2", "/export.csv?cols=$trace.user"} {
+		body := string(f.get(path).want(http.StatusOK).body)
+		if !strings.Contains(body, "notify") || strings.Contains(body, archive.TraceExchange) || strings.Contains(body, "publish.notify") {
+			t.Errorf("%s: got %s, want the exchange notify and no wrapper", path, body)
+		}
+	}
+	if body := string(f.get("/api/messages.jsonl").body); !strings.Contains(body, archive.TraceExchange) {
+		t.Errorf("got %s, want the wrappers", body)
+	}
+}
+
+func TestAReplayOfTracesIsShownAsAllTraffic(t *testing.T) {
+	f := newFixture(t, func(c *Config, _ *archive.Config) {
+		c.Sources[0].Status = func() source.Status { return source.Status{Mode: source.Replay} }
+	})
+	f.add(traceOf("events", "order.paid", []string{"billing", "headerglass.copy.X"}, "channel", "web"))
+	f.add(traceOf("notify", "sms", nil))
+
+	want := []string{"notify|sms|no queue|", "events|order.paid|billing|web"}
+	if got := f.get("/?view=list&cols=channel").firstCells(4); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := f.get("/m/1/headers.bin").body; !bytes.Equal(got, table("channel", "web")) {
+		t.Errorf("got %q, want the application's table", got)
 	}
 }

@@ -23,7 +23,7 @@ func layoutOf(ctx context.Context, req *params.Request, frame listwidth.Frame, m
 		Page: pageOfColumns(ctx, req, frame),
 	}
 	if req.View.IsAllTraffic() {
-		list.Traffic = &preview.Traffic{Reached: req.View.Reached, SharedNames: req.View.TraceFields().Shared}
+		list.Traffic = &preview.Traffic{Reached: req.View.Reached}
 	}
 	if req.Sort.Path != req.ClockPath() {
 		list.SortedBy = req.Sort.Path

@@ -65,7 +65,6 @@ func countFacet(ctx context.Context, req *params.Request, name string, limit tim
 		return nil, err
 	}
 
-	rest = withoutTraceValues(rest, req.View, operand)
 	counted, options, err := req.View.Browse(ctx, rest, operand, choices, browsingOf(req, name), limit)
 	if err != nil {
 		return nil, err

@@ -172,7 +172,7 @@ func wrapperOf(v sources.View, m archive.Message) *opened.Wrapper {
 	if !m.Traced() {
 		return nil
 	}
-	encoded, _ := m.HeaderTable()
+	encoded, _ := new(archive.Unwrapper).Trace(&m).HeaderTable()
 	w := &opened.Wrapper{RoutingKey: m.RoutingKey(), Headers: encoded, ContentHeader: m.Header().Payload()}
 	if v.InAllTraffic(m) {
 		w.Reached = new(v.Reached(m))
@@ -207,9 +207,7 @@ func queueNames(v sources.View, m archive.Message) []archive.KeyCount {
 	if err != nil {
 		return nil
 	}
-
-	headers, _ := splitTrace(one.Names(), one.TraceFields())
-	return headers
+	return one.Names()
 }
 
 // factsOf is everything that is kept of m. It counts as one full decode.

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -121,12 +120,11 @@ func namesPanel(
 	ctx context.Context, sum summary, req params.Request, links address.Links,
 ) (listing.KeyList, error) {
 	listed := cmp.Or(sum.listed, &sum.Names)
-	fields := req.View.TraceFields()
-	names, trace := splitTrace(named(listed.Keys, req.Find), fields)
+	names := named(listed.Keys, req.Find)
 	_, single := req.View.Single()
 	l := listing.KeyList{
 		Keys:     names[:min(maxKeys, len(names))],
-		Trace:    trace,
+		Traced:   req.View.Now().HasTraces(),
 		Active:   make(map[string]bool),
 		Messages: listed.Matched,
 		Damaged:  sum.Names.Damaged,
@@ -146,10 +144,7 @@ func namesPanel(
 		}
 	}
 	if sum.listed != nil {
-		matches := sum.Names
-		ofHeaders, ofTrace := splitTrace(matches.Keys, fields)
-		matches.Keys = slices.Concat(ofHeaders, ofTrace)
-		l.Matches = &matches
+		l.Matches = &sum.Names
 	}
 	shares := len(sum.facets)
 	if sum.body != nil {

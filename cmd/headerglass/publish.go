@@ -128,17 +128,22 @@ type parcel struct {
 
 func parcelOf(m archive.Message, file string, number int, traces traceReader) parcel {
 	p := parcel{file: file, number: number, method: m.Method(), source: m.Origin().RecordedSource(m.Seq())}
+	logged := m.Logged() || string(m.ConsumerTag()) == archive.TracingLogTag
 	if traces.unwraps(m, p.source) {
 		traces.describe(&p, m)
 		m = m.Unwrapped()
-		p.timestampCut = m.TimestampCut()
 	}
+	if logged && p.method == wire.Publish { // an export names the log as its source
+		p.source = ""
+	}
+	p.traced = m.WasWrapped()
+	p.timestampCut = p.traced && m.TimestampCut()
 
 	p.Publication = broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()}
 	p.exchange = string(m.Exchange())
 	p.bodyRedacted = m.BodyRedacted()
 	p.redacted = m.Redacted() && !p.bodyRedacted
-	p.reconstructed = string(m.ConsumerTag()) == wire.ReconstructedTag
+	p.reconstructed = wire.IsReconstructed(m.ConsumerTag())
 	p.edited = string(m.ConsumerTag()) == capture.EditedTag
 	return p
 }

@@ -33,9 +33,8 @@ func TestATracingLogKeepsItsTimesUsersAndQueues(t *testing.T) {
 	for _, log := range tracingLogs() {
 		for _, file := range withExports(t, log) {
 			for filter, want := range map[string]int{
-				"user = guest AND $exchange = shop AND $routing_key = order.placed": 9,
-				"routed_queues = audit AND tenant = acme":                           2,
-				"queue = audit AND $queue = audit":                                  3,
+				"user IS NULL AND $exchange = shop AND $routing_key = order.placed": 9,
+				"$queue = audit": 3,
 				"$received BETWEEN '2027-01-05 15:59:30' AND '2027-01-05 15:59:34'": 3,
 				"$sent < '2027-01-05 15:59:30'":                                     3,
 			} {
@@ -44,7 +43,16 @@ func TestATracingLogKeepsItsTimesUsersAndQueues(t *testing.T) {
 				}
 			}
 		}
-		wantSaid(t, asked(t, "", "query", log, "--format", "table", "--cols", "$method,routing_keys"), "publish  [order.placed]")
+		for _, file := range withExports(t, log)[:4] { // Parquet has no wrapper
+			for filter, want := range map[string]int{
+				"$trace.user = guest": 9, "$trace.routed_queues = audit AND tenant = acme": 2, "$trace.queue = audit": 3,
+			} {
+				if got := asked(t, "", "query", file, "--count", "-q", filter); got != fmt.Sprintln(want) {
+					t.Errorf("%s as %s: %s: got %s, want %d", log, filepath.Ext(file), filter, got, want)
+				}
+			}
+		}
+		wantSaid(t, asked(t, "", "query", log, "--format", "table", "--cols", "$method,$trace.routing_keys"), "publish  [order.placed]")
 	}
 }
 
@@ -66,7 +74,7 @@ func TestNodePublishSendsEachMessageOfATracingLogOnce(t *testing.T) {
 	}
 
 	log := tracingLogs()[0]
-	for _, file := range append(withExports(t, log), withExports(t, log, "-q", "routed_queues")[1]) {
+	for _, file := range append(withExports(t, log), withExports(t, log, "-q", "$trace.routed_queues")[1]) {
 		asked(t, "", "publish", "--amqp", a.url, "--exchange", "shop", "--yes", file)
 		expectOrders(file)
 		a.publishTo(exitOK, "orders", file)

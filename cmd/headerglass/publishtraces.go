@@ -4,7 +4,6 @@ import (
 	"bytes"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // traceReader takes the messages of one file out of the wrappers of the firehose or of a tracing log.
@@ -29,13 +28,7 @@ func (r traceReader) unwraps(m archive.Message, source string) bool {
 
 // describe gives p the direction and the queue of the event that a wrapper records.
 func (r traceReader) describe(p *parcel, wrapper archive.Message) {
-	p.traced = true
-	if bytes.HasPrefix(wrapper.RoutingKey(), []byte("publish.")) {
-		p.method = wire.Publish
-		if wrapper.Logged() { // an export names the log as its source
-			p.source = ""
-		}
-	}
+	p.method = wrapper.TracedMethod()
 	if queue, delivered := bytes.CutPrefix(wrapper.RoutingKey(), []byte("deliver.")); delivered && r.oneSource && !wrapper.Logged() {
 		p.source = string(queue)
 	}

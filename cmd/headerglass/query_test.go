@@ -197,7 +197,7 @@ func TestNodeCompatFirehose(t *testing.T) {
 		}))
 	}
 	sourcesWhen(t, site, "both are traced", func(s checkedSource) bool { return s.Stored == 2 })
-	for _, filter := range []string{"tenant = acme", "properties.headers.tenant = acme", "$message_id = m-acme AND routed_queues[0] = q"} {
+	for _, filter := range []string{"tenant = acme", "properties.headers.tenant = acme", "$message_id = m-acme AND $trace.routed_queues[0] = q"} {
 		got := asked(t, "", "query", "--server", site, "--q", filter)
 		if strings.Count(got, "\n") != 1 || !strings.Contains(got, `"routing_key":"q"`) || !strings.Contains(got, `"headers":{"tenant":"acme"}`) {
 			t.Errorf("%s: %s", filter, got)

@@ -118,7 +118,7 @@ func (w *Writer) restoreShape(key string) uint16 {
 		rest = after
 		fields++
 	}
-	if len(rest) != 1 || in.crowded() {
+	if len(rest) != 1 || in.crowded() || mayMixTrace(key) {
 		return Unshaped
 	}
 	return w.newShape(key, fields, in.duplicates.in([]byte(key)))

@@ -97,7 +97,7 @@ func (k *KeyCounter) Shapes(counts []uint64) {
 // Message adds one message by its table. It reports whether it did: there is an end to how many
 // names are walked.
 func (k *KeyCounter) Message(m Message) bool {
-	table, _ := m.HeaderTable()
+	table, _ := m.Unwrapped().HeaderTable()
 	names := fieldtable.View(table, k.snapshot.dialect).Scan()
 	for at := names.Offset(); names.Skip(); at = names.Offset() {
 		if k.walked++; k.walked > maxWalked {

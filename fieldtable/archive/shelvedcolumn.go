@@ -52,6 +52,8 @@ type shelvedColumn struct {
 func (c *columnCache) onShelf(g Segment, name ColumnName) *Column {
 	at := &shelvedColumn{cache: c, first: g.First(), name: name}
 	switch {
+	case g.seg.mayHaveTraceValues(name):
+		return nil
 	case g.seg.away != nil:
 		at.shelf = g.seg.away.shelf
 	case g.sealed && c.indexes != nil && name.Dialect != nil: // other columns need no header table

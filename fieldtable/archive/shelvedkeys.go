@@ -62,7 +62,7 @@ func lacks(part []byte, hash uint64) bool {
 // Lack reports whether the shelf of a segment knows, without a look at the column, that no message
 // has one of some keys, and that the value of each could be told.
 func (c Columns) Lack(g Segment, name ColumnName, keys [][]byte) bool {
-	if g.seg.away == nil || c.cache.get(g, name, c.question) != nil {
+	if g.seg.away == nil || g.seg.mayHaveTraceValues(name) || c.cache.get(g, name, c.question) != nil {
 		return false
 	}
 	return !slices.ContainsFunc(keys, func(key []byte) bool {

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -22,26 +23,24 @@ const TraceConsumerTag = "headerglass trace"
 // IsTraceTag reports whether a message with this consumer tag was unwrapped from the firehose.
 func IsTraceTag(consumerTag []byte) bool { return string(consumerTag) == TraceConsumerTag }
 
+// A Parquet file has the message without its wrapper. These consumer tags say what it was in when it is read back, since
+// that may have cut its timestamp, and a trace of its delivery repeats that of its publication.
+const (
+	FirehoseTag   = "headerglass firehose"
+	TracingLogTag = wire.ReconstructedTag + " from a tracing log"
+)
+
 // LoggedMark is the field among a wrapper's nested properties that says that the wrapper was rebuilt from a line of
 // the tracing plugin's log. Exports store it.
 const LoggedMark = "headerglass_logged"
 
-// TraceFields are the headers of a wrapper of a publication, those first that say more than the message itself.
-func TraceFields() []string {
-	return []string{"routed_queues", "user", "connection", "channel", "node", "vhost", "exchange_name", "routing_keys", "properties"}
-}
+// CopyQueuePrefix begins the name of a copy's temporary queue where that is durable.
+const CopyQueuePrefix = "headerglass.copy."
 
-// TraceFieldTag returns the type that RabbitMQ gives one of the TraceFields.
-func TraceFieldTag(name string) byte {
-	switch name {
-	case "channel":
-		return 'I'
-	case "routed_queues", "routing_keys":
-		return 'A'
-	case "properties":
-		return 'F'
-	}
-	return 'S'
+// TraceFields are the headers of a wrapper that describe the message in it, those first that say more than the message
+// itself. Only a delivery has the last two, and only one from a tracing log has a queue.
+func TraceFields() []string {
+	return []string{"routed_queues", "user", "connection", "channel", "node", "vhost", "exchange_name", "routing_keys", "redelivered", "queue"}
 }
 
 // Traced reports whether m is a wrapper of RabbitMQ's firehose.
@@ -57,20 +56,34 @@ func (m *Message) Logged() bool {
 	return !lookup(properties, LoggedMark).IsZero()
 }
 
+// WasWrapped reports whether m was taken out of a wrapper, by Unwrapped or for a file.
+func (m *Message) WasWrapped() bool {
+	tag := m.ConsumerTag()
+	return m.unwrapped || string(tag) == FirehoseTag || string(tag) == TracingLogTag
+}
+
+// TracedMethod returns whether the wrapper m records a publication or a delivery.
+func (m *Message) TracedMethod() wire.Method {
+	if bytes.HasPrefix(m.RoutingKey(), []byte("publish.")) {
+		return wire.Publish
+	}
+	return wire.Deliver
+}
+
 // Unwrapped returns the message that a wrapper of the firehose contains, and any other message as it is.
 func (m Message) Unwrapped() Message {
 	if !m.Traced() {
 		return m
 	}
 	var u Unwrapper
-	return u.unwrap(&m, false)
+	return u.Unwrap(&m)
 }
 
 // TimestampCut reports whether m's timestamp property tells no time, because it came through the firehose. That keeps
 // only the low 32 bits, so seconds survive, but milliseconds become any second from 1970 to 2106. Nothing records
 // which it was. The value therefore counts as seconds only if that is shortly before the trace was received.
 func (m *Message) TimestampCut() bool {
-	if m.rec == nil || (!m.unwrapped && !IsTraceTag(m.ConsumerTag())) {
+	if m.rec == nil || (!m.WasWrapped() && !IsTraceTag(m.ConsumerTag())) {
 		return false
 	}
 	encoded, _, removed := m.Property(wire.FlagOf("timestamp"))
@@ -103,17 +116,54 @@ type Unwrapper struct {
 	rec     []byte
 }
 
-// Searchable is m.Unwrapped with the wrapper's headers after the original's, so that filters find both.
-// m must be Traced. The result is valid until the next call.
-func (u *Unwrapper) Searchable(m *Message) Message { return u.unwrap(m, true) }
-
-func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
-	outer, ok := u.rebuild(m.part(partHeader), m.Removed(), withWrapper)
+// Unwrap is m.Unwrapped for a message that is Traced. The result is valid until the next call.
+func (u *Unwrapper) Unwrap(m *Message) Message {
+	outer, ok := u.rebuild(m.part(partHeader), m.Removed())
 	if !ok {
 		return *m
 	}
 	exchange, key := tracedAddress(outer)
+	return u.message(m, exchange, key, m.Body())
+}
 
+// Trace returns a message whose headers are what the wrapper m says about the message in it. The temporary queues of
+// copies are not among its routed_queues. m must be Traced. The result is valid until the next call.
+func (u *Unwrapper) Trace(m *Message) Message {
+	outer := u.begin(m.part(partHeader), m.Removed())
+	binary.BigEndian.PutUint16(u.payload[wire.ContentHeaderFixed-2:], wire.FlagHeaders)
+
+	table := u.beginLength()
+	for scan := outer.Scan(); scan.Next(); {
+		f := scan.Field()
+		if string(f.Name) == "properties" {
+			continue
+		}
+
+		u.fields++
+		if queues, ok := f.Value.Array(); ok && string(f.Name) == "routed_queues" {
+			u.copy(f.Offset, f.Value.Offset()+1) // up to the tag
+			u.appendWithoutCopies(queues)
+		} else {
+			u.copy(f.Offset, f.End)
+		}
+	}
+	u.endLength(table)
+	return u.message(m, m.Exchange(), m.RoutingKey(), nil)
+}
+
+func (u *Unwrapper) appendWithoutCopies(queues fieldtable.Array) {
+	array := u.beginLength()
+	for scan := queues.Scan(); scan.Next(); {
+		queue := scan.Value()
+		if name, _ := queue.Text(); !bytes.HasPrefix(name, []byte(CopyQueuePrefix)) {
+			u.copy(queue.Offset(), queue.End())
+		}
+	}
+	u.endLength(array)
+}
+
+// message returns the wrapper m with u.payload as its content header.
+func (u *Unwrapper) message(m *Message, exchange, key, body []byte) Message {
 	le := binary.LittleEndian
 	rec := append(u.rec[:0], m.rec[:recFixed]...)
 	rec[recFlags] &^= recordTraced | recordPlaced | recordRedacted
@@ -127,7 +177,7 @@ func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
 		rec[recFlags] |= recordRedacted
 		rec = append(le.AppendUint32(rec, uint32(len(spans))), spans...) // #nosec G115 -- likewise
 	}
-	for _, part := range [...][]byte{m.ConsumerTag(), exchange, key, u.payload, m.Body()} {
+	for _, part := range [...][]byte{m.ConsumerTag(), exchange, key, u.payload, body} {
 		rec = append(rec, part...)
 	}
 	u.rec = rec
@@ -141,7 +191,7 @@ func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
 // Delivery returns the delivery that a wrapper of the firehose describes, and false for any other message. The
 // result is valid as long as d is, and until the next call.
 func (u *Unwrapper) Delivery(d *wire.Delivery) (wire.Delivery, bool) {
-	outer, ok := u.rebuild(d.Header, nil, false)
+	outer, ok := u.rebuild(d.Header, nil)
 	if !ok {
 		return *d, false
 	}
@@ -167,27 +217,34 @@ func lookup(t fieldtable.Table, name string) fieldtable.Value {
 	return v
 }
 
+// begin starts u.payload with the fixed part of a wrapper's content header, and returns the wrapper's headers.
+func (u *Unwrapper) begin(wrapper []byte, removed []Span) fieldtable.Table {
+	h := wire.ViewContentHeader(wrapper)
+	u.wrapper = wrapper
+	u.table = h.HeaderTableOffset()
+	u.removed = removed
+	u.payload = append(u.payload[:0], wrapper[:min(len(wrapper), wire.ContentHeaderFixed)]...)
+	u.mapped = u.mapped[:0]
+	u.fields = 0
+
+	encoded, _ := h.HeaderTable()
+	return fieldtable.View(encoded, fieldtable.Lenient())
+}
+
 // rebuild sets u.payload to the original's content header, and returns the wrapper's headers. ok is false
 // if wrapper is not one.
-func (u *Unwrapper) rebuild(wrapper []byte, removed []Span, withWrapper bool) (outer fieldtable.Table, ok bool) {
-	h := wire.ViewContentHeader(wrapper)
-	encoded, _ := h.HeaderTable()
-	outer = fieldtable.View(encoded, fieldtable.Lenient())
+func (u *Unwrapper) rebuild(wrapper []byte, removed []Span) (outer fieldtable.Table, ok bool) {
+	outer = u.begin(wrapper, removed)
 	properties, ok := lookup(outer, "properties").Table()
 	if !ok || lookup(outer, "exchange_name").IsZero() || outer.Valid() != nil {
 		return outer, false
 	}
-	u.wrapper = wrapper
-	u.table = h.HeaderTableOffset()
-	u.removed = removed
-	u.payload = append(u.payload[:0], wrapper[:wire.ContentHeaderFixed]...)
-	u.mapped = u.mapped[:0]
-	u.fields = 0
+
 	var flags uint16
 	for _, name := range wire.PropertyNames() {
 		v := lookup(properties, name)
-		if name == "headers" && (withWrapper || !v.IsZero()) {
-			u.appendHeaders(v, outer, withWrapper)
+		if name == "headers" && !v.IsZero() {
+			u.appendHeaders(v)
 		} else if !u.appendProperty(wire.FormOf(name), v) {
 			continue
 		}
@@ -226,20 +283,24 @@ func (u *Unwrapper) appendProperty(form wire.Form, v fieldtable.Value) bool {
 	return true
 }
 
-func (u *Unwrapper) appendHeaders(headers fieldtable.Value, outer fieldtable.Table, withWrapper bool) {
-	start := len(u.payload)
-	u.payload = append(u.payload, 0, 0, 0, 0)
+func (u *Unwrapper) appendHeaders(headers fieldtable.Value) {
+	table := u.beginLength()
 	own, ok := headers.Table()
 	for scan := own.Scan(); ok && scan.Next(); u.fields++ {
 		f := scan.Field()
 		u.copy(f.Offset, f.End)
 	}
-	for scan := outer.Scan(); withWrapper && scan.Next(); {
-		if f := scan.Field(); !ok || lookup(own, string(f.Name)).IsZero() {
-			u.copy(f.Offset, f.End)
-		}
-	}
-	binary.BigEndian.PutUint32(u.payload[start:], uint32(len(u.payload)-start-4)) // #nosec G115 -- within maxRecord
+	u.endLength(table)
+}
+
+// beginLength appends the length of a table or an array, which endLength fills in.
+func (u *Unwrapper) beginLength() (at int) {
+	u.payload = append(u.payload, 0, 0, 0, 0)
+	return len(u.payload) - 4
+}
+
+func (u *Unwrapper) endLength(at int) {
+	binary.BigEndian.PutUint32(u.payload[at:], uint32(len(u.payload)-at-4)) // #nosec G115 -- within maxRecord
 }
 
 // copy appends a part of the wrapper's header table, and carries over what redaction removed of it.
@@ -256,9 +317,27 @@ func (u *Unwrapper) copy(from, to int) {
 
 // readTraced gives a wrapper in progress the header schema that filters will see.
 func (w *Writer) readTraced() {
-	if _, ok := w.unwrapper.rebuild(w.rec[w.header:w.body], nil, true); ok {
+	if _, ok := w.unwrapper.rebuild(w.rec[w.header:w.body], nil); ok {
 		w.rec[recFlags] |= recordTraced
 		w.wrapperFields = w.shape.fields
 		w.read(w.unwrapper.payload)
 	}
+}
+
+// mayMixTrace reports whether a stored header schema may be that of a wrapper from an older release, which listed the
+// trace's fields after the application's headers. Nothing tells the two apart, so such messages have to be read.
+func mayMixTrace(key string) bool {
+	var hasExchange, hasProperties bool
+	for name, _, rest, ok := cutShapeKey(key); ok; name, _, rest, ok = cutShapeKey(rest) {
+		hasExchange = hasExchange || name == "exchange_name"
+		hasProperties = hasProperties || name == "properties"
+	}
+	return hasExchange && hasProperties
+}
+
+// mayHaveTraceValues reports whether the shelf's column may be from such a release too, and so have the trace's user
+// for a message without a header of that name.
+func (s *segment) mayHaveTraceValues(column ColumnName) bool {
+	hasUnshaped := len(s.counts) > 0 && s.counts[0].ID == Unshaped
+	return s.away != nil && hasUnshaped && slices.Contains(TraceFields(), column.Name)
 }

@@ -218,8 +218,8 @@ func TestTracedMessagesMatchAsTheOriginal(t *testing.T) {
 	a := archive.New(archive.Config{Redact: redact, SegmentBytes: 16 << 10})
 	m := traceOf(a, "acme")
 	expectVerdicts(t, m, map[string]Verdict{
-		`tenant = acme`: Yes, `properties.headers.tenant = acme`: Yes, `"properties".headers.tenant = acme`: Yes,
-		`user = ann`: Yes, `node = mine`: Yes, `token = '******'`: Unknown, `$body.a = 1`: Yes,
+		`tenant = acme`: Yes, `properties.headers.tenant = acme`: Yes,
+		`$trace.user = ann`: Yes, `node = mine`: Yes, `token = '******'`: Unknown, `$body.a = 1`: Yes,
 		`$exchange = shop AND $routing_key = placed AND $message_id = m1 AND $delivery_mode = 2 AND $timestamp = 1796115600`: Yes,
 	})
 	original := m.Unwrapped()

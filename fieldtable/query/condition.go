@@ -6,7 +6,7 @@ import "github.com/headerglass/headerglass/fieldtable"
 //
 //	x-death[*].reason = expired
 type condition struct {
-	// path is empty where prop is set.
+	// path is empty where prop is set, but for the steps into a field of $trace.
 	path path
 	prop *property
 	// body is set with prop if that is $body or a field of it.
@@ -59,6 +59,8 @@ func (c *condition) eval(s *Scratch) truths {
 		t = undecided(c.test)
 	} else if c.body != nil {
 		t = c.body.eval(s, c)
+	} else if field, ok := c.prop.traceField(); ok {
+		t = s.evalTrace(field, c.path.steps, c.test)
 	} else if c.prop != nil {
 		if p := c.prop.load(s, &s.datum); p == present {
 			t = s.holds(c.test)
@@ -87,6 +89,9 @@ func (c *condition) lookup(s *Scratch, d *datum) presence {
 	if c.prop.isLost(s) {
 		return unreadable
 	}
+	if field, ok := c.prop.traceField(); ok {
+		return s.lookupTrace(field, c.path.steps)
+	}
 	if c.prop != nil {
 		return c.prop.load(s, d)
 	}
@@ -97,8 +102,12 @@ func (c *condition) lookup(s *Scratch, d *datum) presence {
 	if p != present {
 		return p
 	}
-	v := *found
-	for _, step := range c.path.steps {
+	return c.path.steps.load(s, *found)
+}
+
+// load makes what the steps lead to from v the value under test. None of them is [*].
+func (st steps) load(s *Scratch, v fieldtable.Value) (p presence) {
+	for _, step := range st {
 		if v, p = step.from(v); p != present {
 			return p
 		}
@@ -156,7 +165,7 @@ func (c *condition) cost() cost {
 // operand is the path or property as it is written.
 func (c *condition) operand() string {
 	if c.prop != nil {
-		return "$" + c.prop.name
+		return "$" + c.prop.name + string(c.path.steps.append(nil))
 	}
 	if c.also != nil {
 		return c.path.name

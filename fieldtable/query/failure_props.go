@@ -240,9 +240,6 @@ func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
 // TimeAndFailure is EventTime and FailureOf in one reading. For many messages it is faster than FailureOf alone.
 func (s *Scratch) TimeAndFailure(m archive.Message, d *fieldtable.Dialect) (time.Time, *Failure) {
 	at := s.EventTime(m, d)
-	if m.Traced() { // s has the wrapper's headers too
-		return at, FailureOf(m, d)
-	}
 	f, _ := s.failure()
 	return at, copyFailure(s.failureReader(), f)
 }

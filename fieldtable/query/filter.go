@@ -100,7 +100,7 @@ type Scratch struct {
 	cell    Cell
 	// body and traced are made when they are first needed.
 	body   *bodyCache
-	traced *archive.Unwrapper
+	traced *traceCache
 	// bytesRead counts the bytes of header tables that were looked at.
 	bytesRead int64
 }
@@ -136,17 +136,12 @@ func (s *Scratch) start(d *fieldtable.Dialect, memo *fieldtable.Memo, keys []str
 	if s.body != nil {
 		s.body.read = false
 	}
+	if s.traced != nil {
+		s.traced.wrapper = archive.Message{}
+	}
 	if s.message.Traced() {
 		s.unwrap()
 	}
-}
-
-// unwrap replaces a wrapper of the firehose with the message in it.
-func (s *Scratch) unwrap() {
-	if s.traced == nil {
-		s.traced = new(archive.Unwrapper)
-	}
-	s.message, s.memo = s.traced.Searchable(&s.message), nil
 }
 
 // tableState finds the header table. It is unreadable where the property is set

@@ -73,6 +73,11 @@ func (q *Filter) ReadsRedacted(d *fieldtable.Dialect) func(archive.Message) bool
 			return true
 		}
 
+		if slices.ContainsFunc(properties, func(name string) bool { return traceRedacted(name, &m, d) }) {
+			return true
+		}
+
+		m = m.Unwrapped()
 		headers := redactedHeaders(&m, d)
 		return slices.ContainsFunc(q.keys, func(key string) bool { return slices.Contains(headers, key) }) ||
 			slices.ContainsFunc(properties, func(name string) bool { return propertyRedacted(name, &m, d, headers) })
@@ -89,6 +94,11 @@ func redactedHeaders(m *archive.Message, d *fieldtable.Dialect) (names []string)
 		}
 	}
 	return names
+}
+
+func traceRedacted(name string, m *archive.Message, d *fieldtable.Dialect) bool {
+	field, ok := strings.CutPrefix(name, "$"+tracePrefix)
+	return ok && m.Traced() && slices.Contains(redactedHeaders(m, d), field)
 }
 
 func propertyRedacted(name string, m *archive.Message, d *fieldtable.Dialect, headers []string) bool {

@@ -141,6 +141,12 @@ func meantOperand(c *condition, e Evidence) (operand, sentence string) {
 	if i := header(rest); dotted && i >= 0 && (section == "headers" || section == "header") {
 		return Name([]byte(e.Names[i].Key)), "A header needs no prefix."
 	}
+	if steps := c.path.steps; name == "properties" && len(steps) > 1 && steps[0].name == "headers" && header(steps[1].name) >= 0 {
+		return "", "A header needs no prefix."
+	}
+	if e.isTraceField(name) {
+		return "$" + tracePrefix + name, "The trace's field is $" + tracePrefix + name + "."
+	}
 	if property := nearestProperty(name); property != "" {
 		return property, "The property is " + property + "."
 	}

@@ -31,7 +31,7 @@ type nearPaths struct {
 }
 
 func newNearPaths(c *condition) *nearPaths {
-	if len(c.allSteps()) == 0 {
+	if len(c.allSteps()) == 0 || c.prop.isOfTrace() {
 		return nil
 	}
 

@@ -21,6 +21,8 @@ type soughtField struct {
 	lastPart finder
 	// isHeader is set once a message has a header of this name, which then needs no hint.
 	isHeader bool
+	// inTrace is set once a wrapper of the firehose has a field of this name.
+	inTrace bool
 
 	// Operands in the order of their discovery, at most maxReadings of each.
 	sameCase, otherCase []string
@@ -47,6 +49,9 @@ func (f *soughtField) add(m archive.Message, d *fieldtable.Dialect) {
 		return
 	}
 
+	if m.Traced() && slices.Contains(archive.TraceFields(), f.name) {
+		f.inTrace = true
+	}
 	for operand, name := range NestedFields(m, d, f.isEndOf) {
 		found := &f.otherCase
 		if strings.HasSuffix(f.name, name) {
@@ -103,4 +108,9 @@ func (e *Evidence) nestedFields(name string) []string {
 		}
 	}
 	return nil
+}
+
+// isTraceField reports whether a missing header is named like a field that the firehose has added to the messages.
+func (e *Evidence) isTraceField(name string) bool {
+	return e.Values != nil && slices.ContainsFunc(e.Values.fields, func(f *soughtField) bool { return f.name == name && f.inTrace })
 }

@@ -117,7 +117,7 @@ func (c *sampledCondition) probes(names []archive.KeyCount) (filters []string) {
 
 // headerTypes reports whether the operand may be text, and whether it may be anything else.
 func (c *sampledCondition) headerTypes(names []archive.KeyCount) (hasText, hasOther bool) {
-	if c.source.prop != nil && c.source.body == nil {
+	if c.source.prop != nil && c.source.body == nil && !c.source.prop.isOfTrace() {
 		isText := c.source.prop.kind == propertyText
 		return isText, !isText
 	}

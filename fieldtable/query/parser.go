@@ -475,7 +475,11 @@ func (p *parser) propertyName() (*condition, *Error) {
 			propertyNames(),
 		)
 	}
-	return &condition{prop: prop}, nil
+	c := &condition{prop: prop}
+	if prop.isOfTrace() {
+		return c, p.steps(c, t)
+	}
+	return c, nil
 }
 
 func (p *parser) function(name token) (node, *Error) {
@@ -586,9 +590,12 @@ func (p *parser) duplicate() (node, *Error) {
 		)
 }
 
-// typedOperand reads what has a type of its own: a header, or a field of the body.
+// typedOperand reads what has a type of its own: a header, or a field of the body or of the trace.
 func (p *parser) typedOperand() (*condition, *Error) {
 	first := p.tok
+	if first.kind == tokWord && strings.HasPrefix(strings.ToLower(first.text), "$"+tracePrefix) {
+		return p.propertyName()
+	}
 	if first.kind != tokWord || first.text[0] != '$' || !isBodyOperand(first.text) {
 		return p.argument()
 	}

@@ -114,6 +114,7 @@ func properties() []property {
 		list = append(list, basic(name))
 	}
 	list = append(list, failureProperties()...)
+	list = append(list, traceProperties()...)
 	return append(list, wholeBody())
 }
 
@@ -194,7 +195,8 @@ func basic(name string) property {
 
 // optional reports whether a message can lack the property.
 func (p *property) optional() bool {
-	return wire.FlagOf(p.name) != 0 || (p.derived() && p.name != "time" && p.name != "time_is_first") || p.name == "source" || p.name == "queue"
+	return wire.FlagOf(p.name) != 0 || (p.derived() && p.name != "time" && p.name != "time_is_first") || p.name == "source" || p.name == "queue" ||
+		p.isOfTrace()
 }
 
 // accepts says what is wrong with comparing the property with l.

@@ -14,6 +14,8 @@ type AllTraffic struct {
 	// TracedSince is when the firehose began to bring every publication, and has done so without a gap. It is zero
 	// while tracing is off, and in a cluster, whose nodes can differ.
 	TracedSince time.Time
+	// Unseen says in whole sentences what passes unseen even then. It is empty while TracedSince is zero.
+	Unseen string
 }
 
 // IsAllTraffic reports whether p is a whole virtual host. That has the place of the default exchange, which no copy

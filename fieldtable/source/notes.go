@@ -20,6 +20,7 @@ const (
 	NoteLeftQueue                         // a temporary queue may be left bound; the cure's shell command follows the first ": "
 	NoteLeftOut                           // repeats Copying.LeftOut
 	NoteSample                            // what Status.Sampling does to the messages
+	NoteUntraced                          // repeats AllTraffic.Unseen
 )
 
 // AddNote appends a note of a kind. It changes nothing that s shares with its copies.

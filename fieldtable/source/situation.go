@@ -141,6 +141,7 @@ func (s Status) notesBeside(all Situation) []string {
 	said := map[NoteKind]bool{
 		NoteLeftOut:       true,
 		NoteSample:        true,
+		NoteUntraced:      true,
 		NoteBypass:        true,
 		NoteMissed:        s.Bypass() != nil || s.MissedEarlier() > 0,
 		NoteUnread:        s.offersBacklog() || s.asksToRead() || s.note(NoteUnread) == all.Sentence,

@@ -1,5 +1,7 @@
 package wire
 
+import "bytes"
+
 // Method is a method of class basic that carries a message. The zero value is basic.deliver.
 type Method uint8
 
@@ -40,3 +42,8 @@ func MethodByName(name string) Method {
 // ReconstructedTag is the consumer tag of a message that was rebuilt from another tool's JSON, so that its
 // wire types are guesses. As a consumer tag, the mark survives an export.
 const ReconstructedTag = "headerglass: reconstructed"
+
+// IsReconstructed reports whether a consumer tag is ReconstructedTag, after which it may name the other tool.
+func IsReconstructed(consumerTag []byte) bool {
+	return bytes.HasPrefix(consumerTag, []byte(ReconstructedTag))
+}

@@ -157,7 +157,7 @@ func (k KeyList) neededKeys(to nameLinks) []archive.KeyCount {
 // nothingFound begins the sentence for a search that no header's name has matched.
 func (k KeyList) nothingFound() string {
 	isFound := func(p offeredProperty) bool { return strings.Contains(p.label, strings.ToLower(k.Find)) }
-	if len(k.Found.Fields)+len(k.Trace) > 0 || k.Found.More || k.Found.TimedOut || slices.ContainsFunc(k.properties(), isFound) {
+	if len(k.Found.Fields) > 0 || k.Found.More || k.Found.TimedOut || slices.ContainsFunc(append(k.properties(), k.traceFields()...), isFound) {
 		return "No header's name contains"
 	}
 	return "No name contains"

@@ -25,8 +25,8 @@ type KeyList struct {
 	InPart   bool            // the time limit ended the count
 	More     int             // names left out of Keys
 	Find     string          // what the names listed hold; "": all are listed
-	// Trace has the fields that the firehose adds. It is nil unless the list is all traffic.
-	Trace []archive.KeyCount
+	// Traced says that some messages came through the firehose.
+	Traced bool
 	// Found are the nested and body fields whose names hold Find. No open table lists them again.
 	Found query.FoundFields
 	// Values says that the properties' values can be asked for.
@@ -77,16 +77,20 @@ func (k KeyList) properties() []offeredProperty {
 func (k KeyList) lists(operand string) bool {
 	isNamed := func(c archive.KeyCount) bool { return query.Name([]byte(c.Key)) == operand }
 	return operand == "" || k.Found.Has(operand) ||
-		slices.ContainsFunc(k.properties(), func(p offeredProperty) bool { return p.operand == operand }) ||
-		slices.ContainsFunc(k.Keys, isNamed) || slices.ContainsFunc(k.Trace, isNamed)
+		slices.ContainsFunc(append(k.properties(), k.traceFields()...), func(p offeredProperty) bool { return p.operand == operand }) ||
+		slices.ContainsFunc(k.Keys, isNamed)
 }
 
-// traceKeys leaves out the fields that only repeat the message or the page, unless the user has asked for them.
-func (k KeyList) traceKeys(to nameLinks) []archive.KeyCount {
-	return slices.DeleteFunc(slices.Clone(k.Trace), func(c archive.KeyCount) bool {
-		repeats := slices.Contains([]string{"vhost", "exchange_name", "routing_keys", "properties"}, c.Key)
-		return repeats && k.Find == "" && !k.Active[c.Key] && !to.isOpen(query.Name([]byte(c.Key)))
-	})
+// traceFields leaves out those that only repeat the message or the page.
+func (k KeyList) traceFields() (offered []offeredProperty) {
+	if !k.Values || !k.Traced {
+		return nil
+	}
+
+	for _, name := range []string{"routed_queues", "user", "connection", "channel", "node"} {
+		offered = append(offered, offeredProperty{"$trace." + name, name})
+	}
+	return offered
 }
 
 // keyCondition is the filter "has this header", whose name is given as a filter has it.

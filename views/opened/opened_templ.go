@@ -208,7 +208,7 @@ func Panel(in *Opened) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if string(in.Message.ConsumerTag) == wire.ReconstructedTag {
+		if wire.IsReconstructed(in.Message.ConsumerTag) {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 17, "<p class=\"none\">Reconstructed from another tool's JSON: the types of the headers, their order and the raw bytes are guesses.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -199,6 +199,9 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 		}
 		counted("Messages not copied, at least", c.Missed)
 	}
+	if s.AllTraffic != nil {
+		foreign("Not traced", s.AllTraffic.Unseen)
+	}
 	if s.Sampling != nil {
 		add("Last sample", when(s.Sampling.Last))
 	}

@@ -218,9 +218,6 @@ func (k *copier) wanted() copyplan.Plan {
 	if k.question != "" {
 		return nil
 	}
-	if k.firehoseSuffices() {
-		return k.plan[:1]
-	}
 	return k.plan.Usable()
 }
 

@@ -150,7 +150,6 @@ func (k *copier) probeRights() *Error {
 // bindPlan adds the bindings that the copy's queue lacks.
 func (k *copier) bindPlan(ctx context.Context) *Error {
 	routed := k.facts.Routed || k.cfg.AllTraffic
-	onlyFirehose := k.firehoseSuffices()
 
 	for _, b := range k.wanted() {
 		if !k.lacks(b) || b.Denied || ctx.Err() != nil {
@@ -172,9 +171,6 @@ func (k *copier) bindPlan(ctx context.Context) *Error {
 		}
 	}
 
-	if onlyFirehose && !k.firehoseSuffices() { // it was refused
-		return k.bindPlan(ctx)
-	}
 	return k.requireBinding()
 }
 

@@ -46,6 +46,7 @@ type copyReport struct {
 	whileEmpty string // a note that the first message disproves
 	// tracedSince is as in source.AllTraffic, but takes no account of dropped messages.
 	tracedSince time.Time
+	untraced    string // as source.AllTraffic.Unseen
 
 	// The rest is for a follower.
 	private           string // the name of the copy's queue

@@ -59,7 +59,7 @@ func (k *copier) checkThrottling(own *management.Stats) *Error {
 	// The firehose takes no credit. Its backlog grows instead, until the memory alarm blocks publishers.
 	limit := float64(creditStep)
 	harm := "The broker was throttling publishers"
-	if k.firehoseSuffices() {
+	if k.firehoseSuffices() && len(k.bound) == 1 {
 		limit = float64(k.cfg.CopyMaxLength)
 		harm = "The broker's memory was filling up with traces"
 	}

@@ -14,8 +14,9 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
-// The copy of all traffic is always bound to the firehose, which is silent while tracing is off. Unless that is known
-// to bring every publication, it also has the bindings of every exchange. traceDeduplicator drops what then comes twice.
+// The copy of all traffic is bound to the firehose, which is silent while tracing is off. It also has the bindings of
+// every exchange, because RabbitMQ traces no dead letter, and so no return from a delay queue. traceDeduplicator drops
+// what comes twice.
 
 // learnTraffic plans the bindings of the whole virtual host.
 func (k *copier) learnTraffic(m management.Facts) {
@@ -61,6 +62,7 @@ func (k *copier) reportTraffic(r *copyReport) {
 		k.tracedSince = cmp.Or(k.tracedSince, k.s.c.now())
 		r.tracedSince = k.tracedSince
 		r.Skipped = 0
+		r.untraced = strings.TrimSpace("Dead-lettering through the default exchange is unseen. " + skippedDeadLetters(copies))
 		return
 	}
 
@@ -78,6 +80,14 @@ func (k *copier) reportTraffic(r *copyReport) {
 	if !k.firehoseSuffices() {
 		r.LeftOut.Tracing = k.tracingOffer(firehose, vhost)
 	}
+}
+
+// skippedDeadLetters names the exchanges whose publications are traced, but whose dead letters are not copied.
+func skippedDeadLetters(copies copyplan.Plan) string {
+	if len(copies.Usable()) == len(copies) {
+		return ""
+	}
+	return "So is dead-lettering through bindings that are not copied: " + copies.BlindSpots() + "."
 }
 
 // tracingOffer has the commands for every node, or says why tracing is no way out.
@@ -107,6 +117,8 @@ func (r *copyReport) describeTraffic(s *source.Status, lostAt time.Time) {
 		return
 	}
 
+	s.AllTraffic.Unseen = r.untraced
+	s.AddNote(source.NoteUntraced, r.untraced)
 	s.AllTraffic.TracedSince = r.tracedSince
 	if lostAt.After(r.tracedSince) {
 		s.AllTraffic.TracedSince = lostAt

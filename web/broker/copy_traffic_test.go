@@ -1,7 +1,9 @@
 package broker
 
 import (
+	"bytes"
 	"fmt"
+	"maps"
 	"net/http"
 	"path/filepath"
 	"slices"
@@ -12,6 +14,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
@@ -87,8 +90,8 @@ func TestNodeCompatAllTrafficWithTracingIsComplete(t *testing.T) {
 	c.traceOn(t)
 
 	r := run(t, c.allTraffic())
-	if s := r.untilTraced(t); s.Unseen().Missed || s.Copying.Bindings != 1 {
-		t.Errorf("got %+v, want only the firehose, and nothing missed", s.Copying)
+	if s := r.untilTraced(t); s.Unseen().Missed || s.Copying.Bindings != 2 {
+		t.Errorf("got %+v, want the firehose and the application's binding, and nothing missed", s.Copying)
 	}
 	if !c.sendMandatory(t, "events", "nothing", nil) {
 		t.Error("an unroutable message was not returned")
@@ -98,6 +101,63 @@ func TestNodeCompatAllTrafficWithTracingIsComplete(t *testing.T) {
 	c.drained(t, "billing") // deliveries are traced too
 	c.sendMandatory(t, "events", "order.last", nil)
 	r.untilBodies(t, "events nothing", " billing", "events order.new", "events order.last")
+}
+
+func TestNodeCompatAllTrafficWithTracingShowsDeadLetters(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.declare(t, "work", amqp.Table{"x-dead-letter-exchange": "failed"})
+	c.declare(t, "delay", amqp.Table{"x-dead-letter-exchange": "jobs", "x-dead-letter-routing-key": "job", "x-message-ttl": 1})
+	must(t, c.ExchangeDeclare("jobs", "direct", true, false, false, false, nil))
+	must(t, c.QueueBind("work", "job", "jobs", false, nil))
+	c.exchange(t, "failed", "fanout", nil, "parked", "")
+	c.traceOn(t)
+
+	r := run(t, c.allTraffic())
+	r.untilTraced(t)
+	const equal = 3
+	for range equal {
+		c.sendMandatory(t, "jobs", "job", nil)
+		c.sendMandatory(t, "", "delay", nil)
+	}
+	r.untilStored(t, 3*equal) // the delayed ones are back
+	for rejected := 0; rejected < 2*equal; {
+		d, ok, err := c.Get("work", false)
+		must(t, err)
+		if ok {
+			must(t, d.Reject(false))
+			rejected++
+		}
+	}
+	r.untilStored(t, 5*equal)
+	c.sendMandatory(t, "jobs", "last", nil)
+	s := r.untilStatus(t, "the last has come", func(source.Status) bool { return slices.Contains(r.bodies(), "jobs last") })
+
+	got := map[string]int{}
+	for m := range r.archive.Snapshot().Forward(0) {
+		got[fmt.Sprintf("%s via %q", m.Body(), m.Unwrapped().Exchange())]++
+		if header := m.Header(); m.Marks().Damaged || bytes.Contains(header.Payload(), []byte(archive.CopyQueuePrefix)) {
+			t.Errorf("got the header %q, want a sound one without the temporary queue", header.Payload())
+		}
+	}
+	want := map[string]int{
+		`jobs job via "jobs"`: equal, `jobs job via "failed"`: equal, `jobs last via "jobs"`: 1,
+		` delay via ""`: equal, ` delay via "jobs"`: equal, ` delay via "failed"`: equal,
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if s.Unseen().Missed || !strings.Contains(s.AllTraffic.Unseen, "default exchange") || !slices.Contains(s.Notes, s.AllTraffic.Unseen) {
+		t.Errorf("got %+v with the notes %q, want it complete but for dead letters of the default exchange", s.Copying, s.Notes)
+	}
+
+	must(t, r.stop(t))
+	for queue, want := range map[string]int{"work": 0, "delay": 0, "parked": 2 * equal} {
+		if left := c.drained(t, queue); len(left) != want {
+			t.Errorf("%s has %q, want %d messages", queue, left, want)
+		}
+	}
+	c.untilCopyParts(t, "")
 }
 
 func TestNodeCompatAllTrafficCopiesForAUserWhoMayNotReadTheFirehose(t *testing.T) {

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"encoding/binary"
 	"hash/maphash"
 	"sync/atomic"
 	"time"
@@ -31,6 +32,7 @@ type traceDeduplicator struct {
 	awaited, older map[uint64]int
 	agedAt         time.Time
 
+	trace     wire.Delivery // see takeOwnQueue
 	unwrapper archive.Unwrapper
 	hash      maphash.Hash
 	// The delivery in progress is at most one of these.
@@ -48,9 +50,10 @@ func (t *traceDeduplicator) begin(d *wire.Delivery, now time.Time) {
 	}
 
 	isTrace := string(d.Exchange) == archive.TraceExchange
-	t.announces = isTrace && t.routedHere(d)
+	t.announces = isTrace && t.takeOwnQueue(d)
 	t.mayRepeat = !isTrace && len(t.awaited)+len(t.older) > 0
 	if t.announces {
+		d = &t.trace
 		original, _ := t.unwrapper.Delivery(d)
 		t.beginHash(&original)
 	} else if t.mayRepeat {
@@ -60,16 +63,32 @@ func (t *traceDeduplicator) begin(d *wire.Delivery, now time.Time) {
 	t.skippingStore.begin(d, now)
 }
 
-func (t *traceDeduplicator) routedHere(trace *wire.Delivery) bool {
-	table, _ := wire.ViewContentHeader(trace.Header).HeaderTable()
+// takeOwnQueue reports whether the routed_queues of a trace name the temporary queue. If so, t.trace is the trace without
+// that name: where the server has chosen it, no later reader could tell it from an application's queue.
+func (t *traceDeduplicator) takeOwnQueue(trace *wire.Delivery) bool {
+	header := wire.ViewContentHeader(trace.Header)
+	table, _ := header.HeaderTable()
 	routed, _ := fieldtable.View(table, fieldtable.Lenient()).Get("routed_queues")
 	queues, _ := routed.Array()
 
 	own := *t.queue.Load()
 	for scan := queues.Scan(); scan.Next(); {
-		if name, _ := scan.Value().Text(); string(name) == own {
-			return true
+		queue := scan.Value()
+		if name, _ := queue.Text(); string(name) != own {
+			continue
 		}
+
+		base := header.HeaderTableOffset()
+		shorter := append(t.trace.Header[:0], trace.Header[:base+queue.Offset()]...)
+		shorter = append(shorter, trace.Header[base+queue.End():]...)
+		removed := uint32(len(queue.Encoded())) // #nosec G115 -- a queue's name
+		for _, length := range [...][]byte{shorter[base:], shorter[base+routed.PayloadOffset():]} {
+			binary.BigEndian.PutUint32(length, binary.BigEndian.Uint32(length)-removed)
+		}
+
+		t.trace = *trace
+		t.trace.Header = shorter
+		return true
 	}
 	return false
 }

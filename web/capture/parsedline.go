@@ -78,7 +78,7 @@ func checkExport(e *exportLine) parsedLine {
 	if err != nil {
 		return parsedLine{err: err}
 	}
-	if edited && string(e.ConsumerTag) != wire.ReconstructedTag {
+	if edited && !wire.IsReconstructed(e.ConsumerTag) {
 		e.ConsumerTag = []byte(EditedTag)
 	}
 

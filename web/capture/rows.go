@@ -76,12 +76,8 @@ func checkRow(row *lake.Row) error {
 }
 
 func (s *streams) recordRow(row *lake.Row) {
-	var tag []byte
-	if row.Reconstructed {
-		tag = []byte(wire.ReconstructedTag)
-	}
 	s.record(recorded{source: recordedSource(row.Source), noTime: row.Waited}, &wire.Delivery{
-		ConsumerTag: tag,
+		ConsumerTag: []byte(row.ConsumerTag),
 		Method:      row.Method,
 		Exchange:    row.Exchange,
 		RoutingKey:  row.RoutingKey,

@@ -101,7 +101,7 @@ func (w *Writer) Write(m archive.Message) error {
 	if origin := m.Origin(); origin != nil && origin.Source != "" {
 		comments = append(comments, sourceComment+origin.Source)
 	}
-	if m.Method() != wire.Deliver && string(m.ConsumerTag()) == wire.ReconstructedTag {
+	if m.Method() != wire.Deliver && wire.IsReconstructed(m.ConsumerTag()) {
 		comments = append(comments, reconstructedComment)
 	}
 	if m.Origin().NoTime(m.Seq()) {

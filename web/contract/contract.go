@@ -86,7 +86,7 @@ func (c *Contract) Violates(m archive.Message, d *fieldtable.Dialect) (violates,
 // Violations says what is not as agreed in the headers of a message, by the schema that fits best.
 // Values that were removed before the message was stored are not held against it.
 func (c *Contract) Violations(m archive.Message, d *fieldtable.Dialect) (all []Violation, known bool) {
-	value, removed, ok := headers(m, d)
+	value, removed, ok := headers(m.Unwrapped(), d)
 	if !ok {
 		return nil, false
 	}

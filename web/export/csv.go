@@ -77,10 +77,7 @@ type csvWriter struct {
 }
 
 func (c *csvWriter) Write(m archive.Message) error {
-	facts := m
-	if c.shown != nil || m.Logged() {
-		facts = m.Unwrapped()
-	}
+	facts := m.Unwrapped()
 	encoded, _ := facts.HeaderTable()
 	c.cells = c.cells[:0]
 	if c.sourced {

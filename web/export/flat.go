@@ -27,8 +27,9 @@ type Flat struct {
 	Columns []*query.Operand
 	Paths   []string
 
-	scratch query.Scratch
-	compact []byte
+	scratch   query.Scratch
+	unwrapper archive.Unwrapper
+	compact   []byte
 }
 
 // Append appends m, read under dialect d, without a line end.
@@ -46,9 +47,7 @@ func (f *Flat) Append(dst []byte, m archive.Message, d *fieldtable.Dialect) []by
 	dst = appendFailure(member(dst, "failure"), failure)
 	dst = f.appendBody(member(dst, "body"), m)
 	if m.Traced() {
-		encoded, _ := m.HeaderTable()
-		wrapper := fieldtable.View(encoded, d).Scan()
-		dst = appendFlatTable(member(dst, "trace"), &wrapper, []byte("properties"))
+		dst = appendFlatHeaders(member(dst, "trace"), f.unwrapper.Trace(&m), d)
 	}
 	if len(f.Columns) > 0 {
 		dst = f.appendColumns(member(dst, "columns"), m, d)
@@ -59,7 +58,7 @@ func (f *Flat) Append(dst []byte, m archive.Message, d *fieldtable.Dialect) []by
 	if m.Redacted() {
 		dst = append(member(dst, "redacted"), "true"...)
 	}
-	if string(m.ConsumerTag()) == wire.ReconstructedTag {
+	if wire.IsReconstructed(m.ConsumerTag()) {
 		dst = append(member(dst, "reconstructed"), "true"...)
 	}
 	return append(dst, '}')
@@ -88,16 +87,12 @@ func appendFlatHeaders(dst []byte, m archive.Message, d *fieldtable.Dialect) []b
 		return append(dst, "{}"...)
 	}
 	s := fieldtable.View(encoded, d).Scan()
-	return appendFlatTable(dst, &s, nil)
+	return appendFlatTable(dst, &s)
 }
 
-// appendFlatTable appends the first field of each name. It leaves out the name without, unless that is nil.
-func appendFlatTable(dst []byte, s *fieldtable.Scanner, without []byte) []byte {
+// appendFlatTable appends the first field of each name.
+func appendFlatTable(dst []byte, s *fieldtable.Scanner) []byte {
 	var seen nameSet
-	if without != nil {
-		seen.add(without)
-	}
-
 	dst = append(dst, '{')
 	for first := true; s.Next(); {
 		name := s.Name()
@@ -119,7 +114,7 @@ func appendFlatTable(dst []byte, s *fieldtable.Scanner, without []byte) []byte {
 func appendFlatValue(dst []byte, v fieldtable.Value) []byte {
 	if table, ok := v.Table(); ok {
 		s := table.Scan()
-		return appendFlatTable(dst, &s, nil)
+		return appendFlatTable(dst, &s)
 	}
 	if array, ok := v.Array(); ok {
 		dst = append(dst, '[')

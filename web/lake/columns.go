@@ -15,9 +15,6 @@ const (
 	colHeaders       = "headers"
 )
 
-// reconstructedMethod is in the column method for a message from another tool's JSON, which came with none.
-const reconstructedMethod = "reconstructed"
-
 // row is a message as the schema has it. Its fields are the columns in their order; no value is
 // ever put into it.
 type row struct {

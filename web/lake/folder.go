@@ -356,7 +356,7 @@ func (k *Keeper) begin(m archive.Message, hour string) error {
 // noteDirection ends a file that may lack the column method before the first message that is not a delivery. Without that
 // column, a publication and its delivery would be read back as two messages.
 func (k *Keeper) noteDirection(m archive.Message, status source.Status) error {
-	delivered := m.Method() != wire.Publish && m.Method() != wire.Return
+	delivered := m.Method() != wire.Publish && m.Method() != wire.Return && !m.Traced() && !m.WasWrapped()
 	if k.directed || (delivered && status.Mode != source.Relayed) {
 		return nil
 	}

@@ -34,8 +34,8 @@ type Row struct {
 	// Removed is what redaction removed, as [archive.Writer.BeginRedacted] takes it.
 	Removed []archive.Span
 	Method  wire.Method // Deliver where the file does not say
-	// Reconstructed says that the message came from another tool's JSON; see [wire.ReconstructedTag].
-	Reconstructed bool
+	// ConsumerTag is empty, or marks a message that came from another tool's JSON or out of a trace.
+	ConsumerTag string
 	// Source is the name of the place that the message was read from; "" where the file does not say.
 	Source string
 	// Waited says that Received tells nothing about the message, which was in its queue before the reading began.
@@ -112,7 +112,7 @@ func wantedColumns() []wanted {
 		}),
 		octetsOf(colSource, "text", false, func(r *Row, b []byte) { r.Source = string(b) }),
 		octetsOf(colMethod, "text", false, func(r *Row, b []byte) {
-			r.Method, r.Reconstructed = wire.MethodByName(string(b)), string(b) == reconstructedMethod
+			r.Method, r.ConsumerTag = parseMethod(string(b))
 		}),
 	}
 }

@@ -30,8 +30,9 @@ type rowMaker struct {
 // field is a header that is shown.
 type field struct{ name, tag, text []byte }
 
-// rowOf returns the row of a message, valid until the next call.
-func (w *rowMaker) rowOf(m archive.Message) []parquet.Row {
+// rowOf returns the row of a message, valid until the next call. That of a trace has the application's message.
+func (w *rowMaker) rowOf(stored archive.Message) []parquet.Row {
+	m := stored.Unwrapped()
 	if w.row == nil {
 		w.row, w.seen = make([]parquet.Row, 1), map[string]bool{}
 		w.names = slices.DeleteFunc(wire.PropertyNames(), func(name string) bool { return name == "headers" })
@@ -74,17 +75,11 @@ func (w *rowMaker) rowOf(m archive.Message) []parquet.Row {
 	r.bytes(m.Header().Payload())
 	if w.marked {
 		r.bytes([]byte(redacted.Of(m)))
-		method := m.Method().String()
-		if reconstructed(m) {
-			method = reconstructedMethod
-		}
-		r.bytes([]byte(method))
+		r.bytes([]byte(methodOf(stored)))
 	}
 	w.row[0] = r.row
 	return w.row
 }
-
-func reconstructed(m archive.Message) bool { return string(m.ConsumerTag()) == wire.ReconstructedTag }
 
 // clip makes a signed number, which is what all programs have, of one that a peer may have claimed.
 func clip(n uint64) int64 { return int64(min(n, math.MaxInt64)) }

@@ -132,7 +132,7 @@ func (w *Writer) begin(marked bool) {
 
 // Write adds a row. Once a row group is full it goes to the writer below.
 func (w *Writer) Write(m archive.Message) error {
-	w.begin(m.Redacted() || m.Origin().Redaction() != nil || reconstructed(m))
+	w.begin(m.Redacted() || m.Origin().Redaction() != nil || needsMethod(m))
 	if _, err := w.file.WriteRows(w.rowOf(m)); err != nil {
 		return err
 	}

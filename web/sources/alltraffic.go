@@ -1,61 +1,38 @@
 package sources
 
 import (
-	"slices"
-
-	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// IsAllTraffic reports whether the only source of v shows what is published in a virtual host.
-func (v View) IsAllTraffic() bool { return len(v.members) == 1 && v.members[0].isAllTraffic() }
+// IsAllTraffic reports whether the only source of v shows what is published in a virtual host, now or from a file.
+func (v View) IsAllTraffic() bool { return len(v.members) == 1 && v.isAllTraffic(0) }
 
 // InAllTraffic reports whether m is of such a source. A record of the firehose then stands for the application's message.
 func (v View) InAllTraffic(m archive.Message) bool {
 	i := v.of(m)
-	return i >= 0 && v.members[i].isAllTraffic()
+	return i >= 0 && v.isAllTraffic(i)
 }
 
-func (m *member) isAllTraffic() bool { return m.Status != nil && m.Status().AllTraffic != nil }
-
-// TraceFields sorts the names that the firehose adds to a message by whether applications have a header of that name too.
-// Filters find an application's header where a message has one, and else the trace's field.
-type TraceFields struct{ Own, Shared []string }
-
-// TraceFields returns none unless v is all traffic. Of a large backlog, it considers only the newest messages.
-func (v View) TraceFields() (fields TraceFields) {
-	if !v.IsAllTraffic() {
-		return fields
+// isAllTraffic takes a file for such a source if it has traces, since it records no more of its origin.
+func (v View) isAllTraffic(i int) bool {
+	if v.members[i].Status == nil {
+		return false
 	}
 
-	v = v.Now() // that of a live feed has no messages
-	scan := &v.alone(0).names.properties
-	scan.mu.Lock()
-	defer scan.mu.Unlock()
-	snap := v.snaps[0]
-	scan.readArrivals(snap, true)
+	status := v.members[i].Status()
+	return status.AllTraffic != nil || (status.Mode == source.Replay && v.Now().hasTraces(i)) // a live feed's view has no messages
+}
 
-	for _, name := range archive.TraceFields() {
-		if seq := scan.lastLikeTrace[name]; seq > 0 && seq >= snap.First() {
-			fields.Shared = append(fields.Shared, name)
-		} else {
-			fields.Own = append(fields.Own, name)
+// HasTraces reports whether a stored message is a record of the firehose. Of a large backlog, it considers only the
+// newest messages.
+func (v View) HasTraces() bool {
+	for i := range v.snaps {
+		if v.hasTraces(i) {
+			return true
 		}
 	}
-	return fields
+	return false
 }
 
-// noteLikeTrace records the headers of an application's message that are named like a field of the trace.
-func (p *propertyScan) noteLikeTrace(original archive.Message) {
-	encoded, _ := original.HeaderTable()
-	names := archive.TraceFields()
-
-	for scan := fieldtable.View(encoded, fieldtable.Lenient()).Scan(); scan.Next(); {
-		if i := slices.Index(names, string(scan.Name())); i >= 0 {
-			if p.lastLikeTrace == nil {
-				p.lastLikeTrace = map[string]uint64{}
-			}
-			p.lastLikeTrace[names[i]] = max(p.lastLikeTrace[names[i]], original.Seq())
-		}
-	}
-}
+func (v View) hasTraces(i int) bool { return v.alone(i).names.properties.hasTraces(v.snaps[i]) }

@@ -22,8 +22,8 @@ type propertyScan struct {
 	mu      sync.Mutex
 	scanned uint64                   // guarded by mu; the newest message that was read
 	lastSet [propertyFlagBits]uint64 // guarded by mu; by flag, the newest message that has it
-	// lastLikeTrace is guarded by mu. It has the newest message with an own header of each name of archive.TraceFields.
-	lastLikeTrace map[string]uint64
+	// lastTraced is guarded by mu. It is the newest record of the firehose.
+	lastTraced uint64
 }
 
 // PropertiesIn returns the names of the AMQP properties that stored messages have, sorted and without "headers".
@@ -31,7 +31,7 @@ type propertyScan struct {
 func PropertiesIn(v View) []string {
 	var flags uint16
 	for i, snap := range v.snaps {
-		flags |= v.alone(i).names.properties.flags(snap, v.members[i].isAllTraffic())
+		flags |= v.alone(i).names.properties.flags(snap)
 	}
 
 	names := slices.DeleteFunc(slices.Clone(wire.PropertyNames()), func(name string) bool {
@@ -41,11 +41,11 @@ func PropertiesIn(v View) []string {
 	return names
 }
 
-func (p *propertyScan) flags(snap archive.Snapshot, allTraffic bool) (flags uint16) {
+func (p *propertyScan) flags(snap archive.Snapshot) (flags uint16) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	p.readArrivals(snap, allTraffic)
+	p.readArrivals(snap)
 	for bit, seq := range p.lastSet {
 		if seq > 0 && seq >= snap.First() {
 			flags |= 1 << bit
@@ -54,7 +54,15 @@ func (p *propertyScan) flags(snap archive.Snapshot, allTraffic bool) (flags uint
 	return flags
 }
 
-func (p *propertyScan) readArrivals(snap archive.Snapshot, allTraffic bool) {
+func (p *propertyScan) hasTraces(snap archive.Snapshot) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	p.readArrivals(snap)
+	return p.lastTraced > 0 && p.lastTraced >= snap.First()
+}
+
+func (p *propertyScan) readArrivals(snap archive.Snapshot) {
 	after := p.scanned
 	p.scanned = max(after, snap.Last())
 
@@ -74,11 +82,10 @@ func (p *propertyScan) readArrivals(snap archive.Snapshot, allTraffic bool) {
 			}
 
 			read++
-			original := m.Unwrapped()
-			if allTraffic {
-				p.noteLikeTrace(original)
+			if m.Traced() {
+				p.lastTraced = max(p.lastTraced, m.Seq())
 			}
-			if unseen := original.Header().Flags() &^ seen; unseen != 0 {
+			if unseen := m.Unwrapped().Header().Flags() &^ seen; unseen != 0 {
 				seen |= unseen
 				p.note(unseen, m.Seq())
 			}

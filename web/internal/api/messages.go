@@ -103,14 +103,15 @@ func (a *API) page(ctx context.Context, req *params.Request) (sources.Page, sour
 // appendSummary appends one entry of a listing; nothing of it needs a decoded
 // table. Columns are as appendCell writes them.
 func appendSummary(b []byte, m archive.Message, req *params.Request, scratch *query.Scratch) []byte {
-	encoded, _ := m.HeaderTable()
-	marks := m.Marks()
+	shown := m.Unwrapped()
+	encoded, _ := shown.HeaderTable()
+	marks := shown.Marks()
 	b = append(b, '{')
 	b = strconv.AppendUint(typedjson.AppendMember(b, "seq"), m.Seq(), 10)
 	b = typedjson.AppendSource(b, m)
 	b = typedjson.AppendTime(typedjson.AppendMember(b, "received"), m.Received())
-	b = typedjson.AppendOctets(typedjson.AppendMember(b, "exchange"), m.Exchange())
-	b = typedjson.AppendOctets(typedjson.AppendMember(b, "routing_key"), m.RoutingKey())
+	b = typedjson.AppendOctets(typedjson.AppendMember(b, "exchange"), shown.Exchange())
+	b = typedjson.AppendOctets(typedjson.AppendMember(b, "routing_key"), shown.RoutingKey())
 	if method := m.Method(); method != wire.Deliver {
 		b = typedjson.AppendString(typedjson.AppendMember(b, "method"), method.String())
 	}
@@ -188,7 +189,7 @@ func (a *API) writeMessage(w io.Writer, m archive.Message, req params.Request) e
 	}
 	buf := a.buffer()
 	defer a.buffers.Put(buf)
-	if *buf, err = typedjson.WriteMessage(w, (*buf)[:0], m, req.DialectOf(m), more); err == nil {
+	if *buf, err = typedjson.WriteMessage(w, (*buf)[:0], m.Unwrapped(), req.DialectOf(m), more); err == nil {
 		_, err = w.Write([]byte{'\n'})
 	}
 	return err

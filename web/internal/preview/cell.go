@@ -61,7 +61,6 @@ func (l *Layout) cell(column *Column, m archive.Message, scratch *query.Scratch,
 		return l.reachedCell(m)
 	}
 
-	m = l.shownIn(column, m)
 	c, from, to := l.highlighter.Cell(column.Operand, m, l.request.DialectOf(m), scratch)
 	if c.Removed {
 		c.Text = nil

@@ -18,8 +18,6 @@ const (
 // Traffic describes a list of all that is published in a virtual host.
 type Traffic struct {
 	Reached func(archive.Message) routereport.Reached
-	// SharedNames are headers of applications for which a filter finds a field of the trace where a message lacks them.
-	SharedNames []string
 }
 
 // routeColumns begin every list of all traffic. A narrow one keeps the key and the queues.
@@ -61,12 +59,4 @@ func (l *Layout) reachedCell(m archive.Message) Cell {
 	reached := l.request.Traffic.Reached(m)
 	text, more := kit.ReachedText(reached)
 	return Cell{Cell: query.Cell{Set: text != "", Text: []byte(text)}, Excerpt: Excerpt{After: text}, More: more, Reached: &reached}
-}
-
-// shownIn returns the message from which a column reads its cell.
-func (l *Layout) shownIn(column *Column, m archive.Message) archive.Message {
-	if l.request.Traffic != nil && slices.Contains(l.request.Traffic.SharedNames, column.Path) {
-		return m.Unwrapped()
-	}
-	return m
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // CopyPrefix begins the name of a copy's queue where that is durable.
-const CopyPrefix = "headerglass.copy."
+const CopyPrefix = archive.CopyQueuePrefix
 
 // IsDirectReplyTo reports whether a key names no queue, but a consumer to which the default exchange delivers.
 func IsDirectReplyTo(key string) bool { return strings.HasPrefix(key, "amq.rabbitmq.reply-to") }
