@@ -102,6 +102,8 @@ func (p *parser) length() (node, *Error) {
 	read := p.argument
 	if first.kind == tokWord && first.text[0] == '$' && isBodyOperand(first.text) {
 		read = p.bodyOperand
+	} else if isTraceOperand(first) {
+		read = p.propertyName
 	}
 	c, err := read()
 	if err != nil {

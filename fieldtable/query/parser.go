@@ -593,7 +593,7 @@ func (p *parser) duplicate() (node, *Error) {
 // typedOperand reads what has a type of its own: a header, or a field of the body or of the trace.
 func (p *parser) typedOperand() (*condition, *Error) {
 	first := p.tok
-	if first.kind == tokWord && strings.HasPrefix(strings.ToLower(first.text), "$"+tracePrefix) {
+	if isTraceOperand(first) {
 		return p.propertyName()
 	}
 	if first.kind != tokWord || first.text[0] != '$' || !isBodyOperand(first.text) {

@@ -44,6 +44,10 @@ func traceProperties() (list []property) {
 	return list
 }
 
+func isTraceOperand(t token) bool {
+	return t.kind == tokWord && strings.HasPrefix(strings.ToLower(t.text), "$"+tracePrefix)
+}
+
 // traceField returns the name of the wrapper's field that p is. p may be nil.
 func (p *property) traceField() (name string, ok bool) {
 	if p == nil {

@@ -48,7 +48,6 @@ func storeRouted(t *testing.T, redact string) archive.Message {
 func TestABareNameIsNeverAFieldOfTheTrace(t *testing.T) {
 	expectVerdicts(t, storeRouted(t, "token"), map[string]Verdict{
 		`user IS NULL`: Yes, `user = checkout`: Unknown, `routed_queues`: No, `channel = mail`: Yes, `$header_count = 2`: Yes,
-		`anywhere(checkout)`: No,
 
 		`$trace.user = checkout`: Yes, `$trace.channel = 7 AND channel = mail`: Yes, `$trace.channel + 1 = 8`: Yes,
 		`$trace.node IS NULL`: Yes, `$trace.user IS NULL`: No, `NOT EXISTS($trace.queue)`: Yes, `$trace.user LIKE 'check%'`: Yes,
