@@ -205,3 +205,10 @@ func TestAReplayOfTracesIsShownAsAllTraffic(t *testing.T) {
 		t.Errorf("got %q, want the application's table", got)
 	}
 }
+
+func TestTheTracesFieldsAreCompletedWhereThereAreTraces(t *testing.T) {
+	const path = "/api/complete?q=$trace.us&at=9"
+	if body := withTraffic(t, true, "").get(path).want(http.StatusOK).body; !bytes.Contains(body, []byte("$trace.user")) {
+		t.Errorf("got %s, want $trace.user", body)
+	}
+}

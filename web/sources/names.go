@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -192,8 +193,17 @@ func (t *nameTotals) list() []archive.KeyCount {
 }
 
 // Complete offers names for the word that ends at a byte of a filter, at most most; see
-// [query.Complete].
+// [query.Complete]. The fields of $trace are offered only where there are traces.
 func (v View) Complete(filter string, at, most int) (items []query.Completion, start int) {
+	items, start = v.completeAny(filter, at, most+min(len(archive.TraceFields()), math.MaxInt-most))
+	isOfTrace := func(c query.Completion) bool { return strings.HasPrefix(c.Insert, "$trace.") }
+	if slices.ContainsFunc(items, isOfTrace) && !v.HasTraces() {
+		items = slices.DeleteFunc(items, isOfTrace)
+	}
+	return items[:min(most, len(items))], start
+}
+
+func (v View) completeAny(filter string, at, most int) (items []query.Completion, start int) {
 	if len(v.snaps) == 1 {
 		return query.Complete(v.snaps[0], filter, at, most)
 	}
