@@ -126,7 +126,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/access":        {"fieldtable/spelled"},
 		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/actionplan", "web/internal/durable", "web/internal/readcost", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},
-		"web/sources":       {"fieldtable", "web/budget", "web/sources/internal/contrast", "web/sources/internal/explain", "web/internal/exportcomment", "web/internal/routing", "web/internal/stamps"},
+		"web/sources":       {"fieldtable", "web/budget", "web/sources/internal/contrast", "web/sources/internal/explain", "web/internal/exportcomment", "web/internal/openpages", "web/internal/routing", "web/internal/stamps"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake", "web/internal/durable", "web/internal/exportcomment", "web/internal/preview"},
 		"web/capture":       {"fieldtable", "web/lake", "web/internal/durable", "web/internal/exportcomment", "web/internal/headeredit", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/durable", "web/internal/redacted", "web/internal/stamps"},

@@ -10,10 +10,7 @@ let refused = false;
 async function beat(closed) {
   if (refused || !root.dataset.heartbeat || root.dataset.ended) return;
 
-  const url = new URL(root.dataset.heartbeat, location.href);
-  url.searchParams.set("page", pageId);
-  if (closed) url.searchParams.set("closed", "1");
-
+  const url = `${root.dataset.heartbeat}?page=${pageId}${closed ? "&closed=1" : ""}`;
   const response = await fetch(url, { method: "HEAD", keepalive: true }).catch(() => null);
   refused = response?.status === 401; // repeated failures would lock the user out
 }
