@@ -14,7 +14,7 @@ type sortKey struct {
 	class sortClass
 	// number is exact; of a float it has the digits shown.
 	number decimal
-	text   []byte // for sortText
+	text   []byte // for sortText, and for a version
 }
 
 type sortClass uint8
@@ -52,11 +52,14 @@ func (k sortKey) clone() sortKey {
 }
 
 // newSortKey refers to the bytes of text, and appends those of a number to digits. A text that < takes for a number
-// is one here too.
+// is one here too. A version such as 2.4.1 follows the number with which it begins, so that 2.0 stands among its kind.
 func newSortKey(d *datum, digits []byte) sortKey {
 	if text, ok := d.asText(); ok && len(text) <= maxSortText {
 		if n, ok := parseDecimal(text); ok {
 			return sortKey{class: sortNumber, number: n}
+		}
+		if n, ok := parseDecimal(leadingVersion(text)); ok {
+			return sortKey{class: sortNumber, number: n, text: text}
 		}
 	}
 
@@ -97,6 +100,19 @@ func newSortKey(d *datum, digits []byte) sortKey {
 	return sortKey{class: sortOther}
 }
 
+// leadingVersion returns the 2.4 of 2.4.1 or 2.4-beta, and nil for a text that does not begin so.
+func leadingVersion(text []byte) []byte {
+	const digits = "0123456789"
+
+	afterMajor := bytes.TrimLeft(text, digits)
+	minor, hasDot := bytes.CutPrefix(afterMajor, []byte("."))
+	rest := bytes.TrimLeft(minor, digits)
+	if !hasDot || len(afterMajor) == len(text) || len(rest) == len(minor) {
+		return nil
+	}
+	return text[:len(text)-len(rest)]
+}
+
 // scaledKey is of digits × 10^-scale.
 func scaledKey(digits []byte, scale int) sortKey {
 	n, _ := parseDecimal(digits)
@@ -122,7 +138,9 @@ func (k *sortKey) compare(with *sortKey) int {
 		return c
 	}
 	if k.class == sortNumber {
-		return k.number.cmp(&with.number)
+		if c := k.number.cmp(&with.number); c != 0 {
+			return c
+		}
 	}
 	return bytes.Compare(k.text, with.text)
 }

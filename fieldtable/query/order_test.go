@@ -33,7 +33,10 @@ func TestSortTimesOfReceipt(t *testing.T) {
 }
 
 func TestSortTakesNumericTextsForNumbers(t *testing.T) {
-	rising := []any{"-3", "0.5", "1", int32(2), "9", "10", int32(11), []byte("25"), "1e2", "9007199254740993", "", " 7", "1.2.3", "10a", "9a", "abc"}
+	rising := []any{
+		"-3", "0.5", "1", "1.10.0", "1.2.3", "1.9.0", int32(2), "2.0.1", "2.1", "2.4-beta", "2.4.1", "9", "10", "10.0.0", int32(11), []byte("25"), "1e2",
+		"9007199254740993", "", " 7", "1.x", "10a", "9a", "abc",
+	}
 	var messages []testMessage
 	for _, i := range rand.New(rand.NewSource(1)).Perm(len(rising)) {
 		messages = append(messages, testMessage{table: encode.Table(func(e *encode.Encoder) {
