@@ -13,7 +13,7 @@ document.addEventListener("formdata", ({ target, formData }) => {
     const isTime = type === "datetime-local" || (type === "text" && ["from", "to"].includes(name));
     const [, day, clock = "0:00"] = (isTime && /^\s*([\d-]{10})(?:[ T]([\d:.]+))?\s*$/.exec(value)) || [];
     const local = day && new Date(`${day} ${clock}`); // a date alone would be in UTC
-    if (+local && formData.get(name) === value) formData.set(name, local.toISOString());
+    if (day && local.getDate() === +day.slice(8) && formData.get(name) === value) formData.set(name, local.toISOString());
   }
 });
 

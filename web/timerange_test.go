@@ -38,3 +38,24 @@ func TestTheTimeFieldsTakeWhatTheServerReads(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEmptyRangeIsQuotedInTheBrowsersZone(t *testing.T) {
+	refusal := fixtureWith(t, []message{{}}).
+		get("/?from=2026-03-01T17:00:00Z&to=2026-03-01T15:00:00Z", "Accept", "text/html", "Cookie", "headerglass-zone=America/New_York")
+	refusal.want(http.StatusBadRequest).wantText("its start, 2026-03-01 12:00", "its end, 2026-03-01 10:00", "from=2026-03-01T05%3A00%3A00Z")
+}
+
+func TestAPresetReplacesATimeThatIsNotValid(t *testing.T) {
+	fixtureWith(t, []message{{}}).get("/?from=yesterday&to=x&last=1h").want(http.StatusOK)
+}
+
+func TestARangeWithoutMatchesNamesItsTime(t *testing.T) {
+	f := fixtureWith(t, []message{{}})
+	for query, want := range map[string]string{
+		"time=event":          "failed or was published in this time range.",
+		"time=received":       "was received in this time range.",
+		"time=sent&q=a+%3D+1": "was published in this time range and matches the filter",
+	} {
+		f.get("/?view=list&to=2020-01-01&" + query).wantText(want)
+	}
+}

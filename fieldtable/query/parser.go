@@ -275,7 +275,7 @@ func (p *parser) group() (node, *Error) {
 	if !p.tok.is(")") && p.tok.kind != tokEnd {
 		return nil, p.leftover()
 	}
-	return n, p.expect(")", "to close the parenthesis at byte "+strconv.Itoa(t.off))
+	return n, p.expect(")", "to close the parenthesis")
 }
 
 // unknown reads (a = 1) IS NULL; wrong is why it is no value.

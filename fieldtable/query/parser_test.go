@@ -141,7 +141,7 @@ func TestCompileErrors(t *testing.T) {
 		{"a = b = c", 6, 7, "one operator"},
 		{"a AND", 5, 5, "Expected a condition"},
 		{"a AND AND b", 6, 9, "AND is part of the language"},
-		{"(a", 2, 2, "to close the parenthesis at byte 0"},
+		{"(a", 2, 2, "to close the parenthesis"},
 		{"a)", 1, 2, "no opening"},
 		{"a = 'x", 4, 6, "no closing single quote"},
 		{`a = "x`, 4, 6, "no closing double quote"},

@@ -190,6 +190,9 @@ func Parse(v url.Values) (State, []string) {
 			}
 		}
 	}
+	if v.Get("last") != "" { // it replaces them
+		bad = slices.DeleteFunc(bad, func(name string) bool { return name == "from" || name == "to" })
+	}
 	return s, bad
 }
 

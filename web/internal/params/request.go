@@ -171,11 +171,8 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 	if q.Ago > 0 {
 		q.From, q.Ago = p.Now().Add(-q.Ago).Truncate(time.Second), 0
 	}
-	if why := spelled.EmptyRange(q.From, q.To, q.Location()); why != "" {
-		start, end := spelled.WholeDays(q.To, q.From, q.Location())
-		values.Set("from", start)
-		values.Set("to", end)
-		return address.State{}, &Error{Name: "to", Msg: sentence(why), BesideField: sentence(why), WholeDays: "?" + values.Encode()}
+	if err := emptyRange(q, values, LocalZone(r)); err != nil {
+		return address.State{}, err
 	}
 	if q.Key != "" && q.Q == "" {
 		var ok bool
@@ -198,6 +195,24 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 		q.Sort = address.Sort{}
 	}
 	return q.Keyed(), nil
+}
+
+// emptyRange refuses a range that ends before it starts. It quotes the times in the zone in which they were typed.
+func emptyRange(q address.State, values url.Values, local *time.Location) error {
+	q.Local = local
+	why := spelled.EmptyRange(q.From, q.To, q.Location())
+	if why == "" {
+		return nil
+	}
+
+	start, end := spelled.WholeDays(q.To, q.From, q.Location())
+	for name, date := range map[string]string{"from": start, "to": end} {
+		if midnight, _ := spelled.Time(date, q.Location()); local != nil { // a URL's date is never in the browser's zone
+			date = midnight.UTC().Format(time.RFC3339)
+		}
+		values.Set(name, date)
+	}
+	return &Error{Name: "to", Msg: sentence(why), BesideField: sentence(why), WholeDays: "?" + values.Encode()}
 }
 
 // noTime is the error for a parameter that is no time.
