@@ -100,6 +100,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	shown.Passage = req.View.Passage(m)
 	shown.Whole = req.View.Body(m) != nil
 	document := query.DocumentOf(m, maxBodyFields)
+	decompressed, isWhole := decompressedJSON(m, document)
 	o := opened.Build(shown, opened.Options{
 		Links:    p.Links,
 		Dialect:  req.DialectOf(m),
@@ -113,8 +114,9 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		MoreBody: r.URL.Query().Get("more") == "1",
 		Names:    queueNames(req.View, m),
 
-		ExportsWhole:     req.View.CopiesWhole(m),
-		DecompressedJSON: decompressedJSON(m, document),
+		ExportsWhole:      req.View.CopiesWhole(m),
+		DecompressedJSON:  decompressed,
+		DecompressedWhole: isWhole,
 
 		NoOlderAlike: req.View.LacksAlike(m, true),
 		NoNewerAlike: req.View.LacksAlike(m, false),
@@ -155,16 +157,16 @@ const maxBodyFields = 5000
 
 // decompressedJSON returns the text that the list shows of a body that is compressed JSON or MessagePack, or nil.
 // Another body without fields is not read again.
-func decompressedJSON(m archive.Message, document query.BodyDocument) []byte {
+func decompressedJSON(m archive.Message, document query.BodyDocument) (_ []byte, whole bool) {
 	if len(document.Fields) == 0 && !query.ReadsAsJSON(m.Unwrapped(), m.Body()) {
-		return nil
+		return nil, false
 	}
 
-	text, _, converted := new(query.Scratch).ShownBody(m)
+	text, whole, converted := new(query.Scratch).ShownBody(m)
 	if !converted && (bytes.Equal(text, m.Body()) || bytes.IndexAny(bytes.TrimSpace(text), "{[") != 0) {
-		return nil
+		return nil, false
 	}
-	return text
+	return text, whole
 }
 
 // wrapperOf returns the firehose's message around m, or nil.

@@ -103,6 +103,9 @@ func (s *Server) servePasteUpload(w http.ResponseWriter, r *http.Request) error 
 		http.Redirect(w, r, l.Opened(address.Key{}, func(*address.State) {}), http.StatusSeeOther)
 		return nil
 	}
+
+	// Back leads to the answer of a POST only if the browser may keep it. It has nothing but what the user has sent.
+	w.Header().Set("Cache-Control", "private, max-age=0")
 	return s.pastePage(w, r, req, p, "", nil)
 }
 
@@ -117,9 +120,7 @@ func (s *Server) pastePage(
 	page := s.frame(&req)
 	page.Title = "Inspect bytes"
 	form := views.Paste{MaxBytes: pasted.MaxBytes, Text: p.Text}
-	if err == nil && pasted.IsCSV(p.Data) {
-		err = pasted.Error("This is the explorer's CSV, which has values and no bytes: export JSON lines, zip or pcapng.")
-	} else if err == nil && pasted.IsCapture(p.Data) {
+	if err == nil && pasted.IsCapture(p.Data) {
 		form.Found, err = s.pastedCapture(r.Context(), page.Links, p.Data)
 	} else if err == nil && len(p.Data) > 0 {
 		form.Opened, form.Listing, err = s.openPasted(page, req, p, as)
@@ -252,6 +253,9 @@ func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil, err
+		}
+		if report.Messages == 0 && isPlainJSON(data) {
+			return nil, pasted.Error("This is plain JSON, which has no wire types. Give a field table as bytes, hex or base64, or lines of an export.")
 		}
 		// What came before the damage is worth showing.
 		found.Notes = append(found.Notes, err.Error())

@@ -253,7 +253,7 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 			Account: accountRemedy,
 			Host:    "allow it with --allow-host",
 			Memory:  "raise --memory to keep more",
-			Paste:   "use headerglass decode for larger input",
+			Paste:   "open an export or a capture with headerglass replay, and one table with headerglass decode",
 		},
 	}
 }

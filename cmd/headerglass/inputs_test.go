@@ -71,7 +71,7 @@ func TestInputs_RefusedPipes(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ input, args, want string }{
 		{dumpWithBody("y\n", 2), "publish --exchange e --management off -", "add --yes"},
-		{"", "publish --exchange e -", "stdin: the file is empty"},
+		{"", "publish --exchange e -", "stdin contains no messages"},
 		{"[]", "publish --exchange e -", "stdin contains no messages"},
 		{"", "replay - -", "named twice"},
 		{"PAR1" + strings.Repeat("x", 1<<20), "publish --exchange e --memory 1MiB -", "save it as a file"},

@@ -299,3 +299,22 @@ func TestNodePublishEditsOneMessage(t *testing.T) {
 	}
 	a.expectOnly(map[string]int{"dlq": 1})
 }
+
+func TestNodeACopyOfADeadLetterWithoutHeadersHasNone(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.deadLetters(0, nil)
+	noError(t, a.ch.Publish("shop", "order.placed", false, false, amqp.Publishing{Body: []byte("0")}))
+	a.take("audit", 1, false)
+	a.take("orders", 1, true)
+	a.untilWaiting(t, "dlq", 1)
+
+	site, end := startPicking(t, a.url, "dlq", "--management", a.management, "--allow-send")
+	defer end()
+	awaitRead(t, site, 1)
+	openSendForm(t, site+"/m/1/send").post().says("The broker confirmed it.")
+
+	if got := a.take("orders", 1, false)[0].Headers; got != nil {
+		t.Errorf("got the headers %#v, want no table", got)
+	}
+}

@@ -200,7 +200,7 @@ func TestReplayRefusals(t *testing.T) {
 		{"an absent file", []string{filepath.Join(dir, "absent.pcap")}, exitUsage, "absent.pcap"},
 		{"a folder", []string{dir}, exitUsage, dir},
 		{"a file of no known kind", []string{text}, exitUsage, "notes.txt: this is neither an export (jsonl, zip, pcapng, parquet) nor a capture (pcap, pcapng)"},
-		{"an empty file", []string{empty}, exitUsage, "empty.pcap: the file is empty"},
+		{"an empty file", []string{"--listen", "127.0.0.1:0", empty}, exitFailed, "empty.pcap contains no messages"},
 		{"a good file and another", []string{capture, text}, exitUsage, "notes.txt"},
 		{"a capture of nothing", []string{"--listen", "127.0.0.1:0", capture}, exitFailed, "no AMQP 0-9-1 messages were found"},
 		{"open to the network", []string{"--listen", "0.0.0.0:0", capture}, exitUsage, "--allow-anonymous"},

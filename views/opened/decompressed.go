@@ -11,6 +11,8 @@ type decompressedJSON struct {
 	Body
 	text   []byte
 	source copySource
+	// endsEarly is set if the body itself, and no limit, keeps the text from being JSON.
+	endsEarly bool
 }
 
 // buildDecompressed lays out the first page of a body that is compressed JSON or MessagePack. It is nil for every other
@@ -33,11 +35,12 @@ func (in *Opened) buildDecompressed(o Options) *decompressedJSON {
 	}
 
 	source := copySource{what: "Decoded body"}
-	if body.JSON == nil && !json.Valid(o.DecompressedJSON) {
+	invalid := body.JSON == nil && !json.Valid(o.DecompressedJSON)
+	if invalid {
 		source.what = "First " + kit.Size(body.Kept) + " of the decoded body"
 	}
 	if body.NextURL != "" || !utf8.Valid(o.DecompressedJSON) {
 		source.url = copyURL(in.Links, in.Message.Key(), "decompressed", 0)
 	}
-	return &decompressedJSON{body, o.DecompressedJSON, source}
+	return &decompressedJSON{body, o.DecompressedJSON, source, invalid && o.DecompressedWhole}
 }

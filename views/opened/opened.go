@@ -53,6 +53,8 @@ type Options struct {
 	MoreBody bool
 	// DecompressedJSON is the text of a compressed JSON body, the JSON of a MessagePack body, or its beginning.
 	DecompressedJSON []byte
+	// DecompressedWhole is set unless a limit has cut that.
+	DecompressedWhole bool
 	// ExportsWhole says that message.zip has all of a body of which the message has only a prefix.
 	ExportsWhole bool
 	// NoOlderAlike and NoNewerAlike say that no such message has the exchange and routing key of
@@ -191,7 +193,7 @@ func Build(m facts.Message, o Options) Opened {
 		t = fieldtable.View(m.Headers, d)
 	}
 	asSent := t // which is what a client gets
-	if m.HasHeaders && in.Pasted != nil {
+	if m.HasHeaders {
 		t = fieldtable.ViewPrefix(m.Headers, d)
 	}
 	in.Converted = buildConverted(m, t, tree)

@@ -23,7 +23,6 @@ import (
 // Why a file is of none of the kinds that can be read.
 var (
 	ErrFormat = errors.New("this is neither an export (jsonl, zip, pcapng, parquet) nor a capture (pcap, pcapng)")
-	ErrEmpty  = errors.New("the file is empty")
 	// ErrStream is of a zip or a Parquet file in a pipe.
 	ErrStream = errors.New("zip and Parquet are read from their end, which a pipe does not allow: " +
 		"save it as a file first")
@@ -60,6 +59,7 @@ type File struct {
 	name       string
 	format     Format
 	compressed bool
+	empty      bool
 	close      func() error
 	in         io.Reader // what is inside of gzip
 	pipe       *os.File  // what cannot be read twice; nil: a file
@@ -98,7 +98,7 @@ func (f *File) Progress() (read, size int64) {
 const readBuffer = 64 << 10
 
 // Open opens a file, a pipe or a directory, and finds out what it is by its content, not by its name.
-// The error is ErrFormat, ErrEmpty, ErrStream, or why it cannot be read.
+// The error is ErrFormat, ErrStream, or why it cannot be read.
 func Open(name string) (*File, error) {
 	f, err := durable.Open(name)
 	if err != nil {
@@ -157,10 +157,10 @@ func (f *File) recognize(r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	if len(head) == 0 {
-		return ErrEmpty
-	}
 	f.in, f.format = in, formatOf(head)
+	if f.empty = len(head) == 0; f.empty { // what an export of no messages is in that format
+		f.format = JSONL
+	}
 	if f.format == 0 {
 		return whyUnknown(in, head)
 	}
@@ -169,6 +169,9 @@ func (f *File) recognize(r io.Reader) error {
 
 // Compressed reports whether the file is compressed as a whole.
 func (f *File) Compressed() bool { return f.compressed }
+
+// Empty reports whether the file has no content at all.
+func (f *File) Empty() bool { return f.empty }
 
 // peek looks at the first bytes of r. The end of r is no error.
 func peek(r io.Reader) (in *bufio.Reader, head []byte, err error) {

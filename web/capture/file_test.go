@@ -102,7 +102,7 @@ func TestFilesThatCannotBeOpened(t *testing.T) {
 	if err := os.WriteFile(empty, gzipped(t, nil), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(empty); !errors.Is(err, ErrEmpty) {
+	if f, err := Open(empty); err != nil || !f.Empty() || f.Close() != nil {
 		t.Errorf("an empty file: %v", err)
 	}
 	broken := filepath.Join(dir, "broken.gz")
@@ -150,7 +150,7 @@ func TestPipes(t *testing.T) {
 	if _, err := open(zipOf(t, zipFile{"1/content-header.bin", header(0)}), false); !errors.Is(err, ErrStream) {
 		t.Errorf("a zip: %v", err)
 	}
-	if _, err := open(nil, false); !errors.Is(err, ErrEmpty) {
+	if f, err := open(nil, false); err != nil || !f.Empty() {
 		t.Errorf("an empty pipe: %v", err)
 	}
 

@@ -40,14 +40,14 @@ func (c *lineCounter) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// outputError refuses a form that headerglass writes but cannot read. It is an ErrFormat.
-type outputError string
+// OutputError refuses a form that headerglass writes but cannot read. It is an ErrFormat.
+type OutputError string
 
-func (e outputError) Error() string {
+func (e OutputError) Error() string {
 	return "this is headerglass's " + string(e) + " output, which lacks the messages' bytes and types: write the file with --format jsonl"
 }
 
-func (outputError) Unwrap() error { return ErrFormat }
+func (OutputError) Unwrap() error { return ErrFormat }
 
 func isOwnCSV(head []byte) bool {
 	return regexp.MustCompile(`^\x{feff}?(sep=.\r?\n)?("?source"?[,;\t])?"?seq"?[,;\t]"?(received|time)`).Match(head)

@@ -16,6 +16,7 @@ type parsedLine struct {
 	export  *exportLine
 	dump    *dumped
 	missing *uint64 // see CutMember
+	partial bool    // the line has nothing but IncompleteMember
 
 	// These belong to export.
 	edited  bool
@@ -62,8 +63,10 @@ func parseOtherLine(text []byte) parsedLine {
 	switch {
 	case json.Unmarshal(text, &members) == nil && json.Unmarshal(members[CutMember], &missing) == nil:
 		return parsedLine{missing: &missing}
+	case len(members) == 1 && members[IncompleteMember] != nil:
+		return parsedLine{partial: true}
 	case isOwnFlat(members):
-		return parsedLine{err: outputError("flat")}
+		return parsedLine{err: OutputError("flat")}
 	}
 	return parsedLine{err: errNoContent}
 }
@@ -98,6 +101,8 @@ func (s *streams) recordLine(line parsedLine) error {
 		return s.reconstruct(*line.dump)
 	case line.missing != nil:
 		s.Missing = *line.missing
+	case line.partial:
+		s.Partial = true
 	case line.export != nil:
 		s.recordExport(line)
 	}

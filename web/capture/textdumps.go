@@ -26,7 +26,7 @@ const (
 // whyUnknown returns the error for a file of no format, with what to do if it is known what wrote the file.
 func whyUnknown(in *bufio.Reader, head []byte) error {
 	if isOwnCSV(head) {
-		return outputError("CSV")
+		return OutputError("CSV")
 	}
 	if regexp.MustCompile(`={80}\s+\d{4}-.*: Message (published|received)`).Match(head) {
 		return errTextTrace

@@ -183,21 +183,26 @@ func appendFailure(dst []byte, f *query.Failure) []byte {
 	return append(strconv.AppendUint(dst, f.Attempts, 10), '}')
 }
 
-// appendBody appends a JSON body as JSON and text as a string. Any other is null, followed by a member
-// with its bytes.
+// appendBody appends a JSON body as JSON and text as a string. MessagePack is JSON too, and any other body null.
+// Those two are followed by a member with their bytes.
 func (f *Flat) appendBody(dst []byte, m archive.Message) []byte {
-	text, whole := f.scratch.Body(m)
+	text, whole, converted := f.scratch.ShownBody(m)
+	isBinary := converted || !utf8.Valid(text) || (len(text) == 0 && !whole)
 	switch {
 	case m.BodyRedacted():
 		return append(dst, "null"...)
-	case !utf8.Valid(text) || (len(text) == 0 && !whole):
-		dst = append(typedjson.AppendMember(append(dst, "null"...), "body_base64"), '"')
-		dst = append(base64.StdEncoding.AppendEncode(dst, m.Body()), '"')
-		whole = uint64(len(m.Body())) == m.BodySize()
-	case whole && f.compacts(text):
+	case whole && (converted || !isBinary) && f.compacts(text):
 		dst = appendInert(dst, f.compact)
+	case isBinary:
+		dst = append(dst, "null"...)
 	default:
 		dst = typedjson.AppendString(dst, text)
+	}
+
+	if isBinary {
+		dst = append(typedjson.AppendMember(dst, "body_base64"), '"')
+		dst = append(base64.StdEncoding.AppendEncode(dst, m.Body()), '"')
+		whole = uint64(len(m.Body())) == m.BodySize()
 	}
 	if !whole {
 		dst = append(typedjson.AppendMember(dst, "body_truncated"), "true"...)

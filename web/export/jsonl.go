@@ -31,11 +31,13 @@ type jsonlWriter struct {
 	buf  []byte
 	line openLine
 
-	written writtenSources
+	written    writtenSources
+	hasMessage bool
 }
 
 func (e *jsonlWriter) Write(m archive.Message) error {
 	m = e.written.add(m)
+	e.hasMessage = true
 	err := e.line.end("", "")
 	if err != nil {
 		return err
@@ -51,7 +53,16 @@ func (e *jsonlWriter) Write(m archive.Message) error {
 	return err
 }
 
-func (e *jsonlWriter) Close() error { return e.line.end(e.s.Remark(), e.written.emptyJSON(e.s)) }
+// Close gives the remark a line of its own if there is no message, since an empty file would pass for a complete export.
+func (e *jsonlWriter) Close() error {
+	remark := e.s.Remark()
+	if e.hasMessage || remark == "" {
+		return e.line.end(remark, e.written.emptyJSON(e.s))
+	}
+
+	_, err := fmt.Fprintf(e.w, "{%q:%q}\n", capture.IncompleteMember, remark)
+	return err
+}
 
 // openLine writes a JSON object but for its last byte, the closing brace.
 type openLine struct {

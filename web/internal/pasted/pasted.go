@@ -11,6 +11,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
@@ -83,7 +84,7 @@ func ReadUpload(w http.ResponseWriter, r *http.Request) (p Input, dialect string
 				}
 			} else {
 				p.Text = ""
-				if p.Data, p.How, err = FromFile(b); err != nil && !IsCSV(b) {
+				if p.Data, p.How, err = FromFile(b); err != nil {
 					return p, dialect, err
 				}
 			}
@@ -157,5 +158,14 @@ func IsCapture(data []byte) bool {
 		return false
 	}
 	f, err := capture.New("", bytes.NewReader(data), int64(len(data)))
-	return err == nil && f.Format() != 0 && !f.Compressed()
+	return err == nil && !f.Empty() && !f.Compressed()
+}
+
+// whyNoBytes names a text that spells no bytes, if it is a tool's output that capture knows, such as a CSV export.
+func whyNoBytes(text string) error {
+	_, err := capture.New("", strings.NewReader(text), int64(len(text)))
+	if output, known := errors.AsType[capture.OutputError](err); known {
+		return Error("This is headerglass's " + string(output) + " output, which has values and no bytes: export JSON Lines, zip or pcapng.")
+	}
+	return ErrUnknownNotation
 }

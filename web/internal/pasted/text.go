@@ -56,7 +56,7 @@ func fromText(text string) (data []byte, how string, err error) {
 	if b, err := FromBase64(text); err == nil && (bytes.IndexByte(b, 0) >= 0 || isFields(b)) {
 		return b, Base64, nil
 	}
-	return nil, "", ErrUnknownNotation
+	return nil, "", whyNoBytes(text)
 }
 
 func isFields(data []byte) bool {
@@ -228,11 +228,6 @@ func dumpBytes(rest string, n int, unknown bool) (b []byte, used int) {
 		used += gap + len(group)
 	}
 	return b, used
-}
-
-// IsCSV reports whether data begins as the explorer's own spreadsheet does.
-func IsCSV(data []byte) bool {
-	return strings.HasPrefix(string(data[:min(len(data), 64)]), "seq,received,exchange,")
 }
 
 // KindOf names a file of messages in words.

@@ -40,7 +40,7 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 
 	if from == to {
 		c.Text = withoutPreamble(shown, c.Text)
-		if !startsWithText(c.Text) && l.ChosenIndex(bodyPath) < 0 {
+		if !isMostlyText(c.Text) && l.ChosenIndex(bodyPath) < 0 {
 			return Cell{}
 		}
 	}
@@ -107,9 +107,14 @@ func withoutPreamble(m archive.Message, body []byte) []byte {
 }
 
 func startsWithText(body []byte) bool {
+	return isMostlyText(body) && utf8.Valid(body[:runeStart(body, maxExcerptBytes)])
+}
+
+// isMostlyText lets a quarter of the start be other than UTF-8, as the letters of Latin-1 are.
+func isMostlyText(body []byte) bool {
 	start := body[:runeStart(body, maxExcerptBytes)]
 	isBinary := func(r rune) bool { return r < ' ' && !unicode.IsSpace(r) }
-	return len(start) > 0 && utf8.Valid(start) && !bytes.ContainsFunc(start, isBinary)
+	return len(start) > 0 && !bytes.ContainsFunc(start, isBinary) && (utf8.Valid(start) || 4*len(bytes.ToValidUTF8(start, nil)) >= 3*len(start))
 }
 
 // oneLine replaces each line break and its indentation with a space.

@@ -34,10 +34,6 @@ func (s *Supervisor) openFiles(m *member) error {
 	r := &fileReader{cfg: &s.cfg, archive: m.Archive, spec: m.spec}
 	for _, name := range m.spec.Files {
 		f, err := r.open(name)
-		if errors.Is(err, capture.ErrEmpty) && m.spec.MayBeEmpty {
-			r.warnOfEmpty(m.spec.fileName(name))
-			continue
-		}
 		if err != nil {
 			return err
 		}
@@ -73,8 +69,6 @@ func (r *fileReader) open(path string) (*capture.File, error) {
 	}
 	return f, nil
 }
-
-func (r *fileReader) warnOfEmpty(name string) { r.cfg.Logger.Warn(name + " contains no messages") }
 
 // skips reports whether a file is empty and may be so. A capture whose messages cannot be read, as with TLS, is not empty.
 func (r *fileReader) skips(report capture.Report) bool {
@@ -130,8 +124,8 @@ func (r *fileReader) readFile(ctx context.Context, f *capture.File, mustFit bool
 	if report.Partial || report.Missing > 0 {
 		r.partial.Store(true)
 	}
-	if err == nil && r.skips(report) {
-		r.warnOfEmpty(f.Name())
+	if err == nil && (r.skips(report) || f.Empty()) { // a failed download leaves an empty file too
+		r.cfg.Logger.Warn(f.Name() + " contains no messages")
 	}
 	return report, err
 }
