@@ -45,11 +45,15 @@ func (l *lookup) goesInSteps(t Target) bool {
 func (l *lookup) paceNotes(t *target) []string {
 	var h headroom
 	h.observe(0, t.facts.Depth)
-	if !l.goesInSteps(t.facts) || !h.worked || t.deadLettersHere || int64(len(t.items)) <= h.certain() {
+	if !l.goesInSteps(t.facts) || !h.worked || int64(len(t.items)) <= h.certain() {
 		return nil
 	}
-	return []string{fmt.Sprintf("Queue %q has a worker, which would hide a drop at a length limit, so messages go at the worker's pace. %s.",
-		t.queue, fullSpeed)}
+
+	format := "Queue %q has a worker, which would hide a drop at a length limit, so messages go at the worker's pace. %s."
+	if t.deadLettersHere {
+		format = "If a dead letter arrives meanwhile, which could be a drop at a length limit of queue %q, the rest go at its worker's pace. %s."
+	}
+	return []string{fmt.Sprintf(format, t.queue, fullSpeed)}
 }
 
 // cameStraightFrom reports whether the broker has dead-lettered the message from that queue into the one being read.
@@ -128,6 +132,10 @@ func (g *gauge) stepSize(ctx context.Context, wanted int64) int64 {
 	if s.watches && s.worked && wanted > s.certain() {
 		waiting, counted := g.waitingHere(ctx)
 		s.watches = counted && waiting <= s.waiting
+		if counted && !s.watches {
+			remark := fmt.Sprintf("A message arrived in queue %q, so the rest went at the pace of the worker of queue %q.", g.c.Queue, g.t.queue)
+			g.c.outcome.Remarks = appendNew(g.c.outcome.Remarks, remark)
+		}
 	}
 	return min(wanted, s.allowance(s.watches))
 }
