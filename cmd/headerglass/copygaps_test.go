@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"net/http"
 	"net/url"
 	"path/filepath"
 	"strings"
@@ -135,6 +136,9 @@ func TestNodeAHistoryOfAnExchangeKnowsItsLastGap(t *testing.T) {
 		if got := coversAll(t, site, nil); got != (want == exitOK) {
 			t.Errorf("run %d: complete is %t", run+1, got)
 		}
+		if marked := strings.Contains(pageText(t, site+"/?view=list"), "not connected from"); marked != (run > 0) {
+			t.Errorf("run %d: the list shows a gap: %t", run+1, marked)
+		}
 		if !coversAll(t, site, url.Values{"from": {since}}) {
 			t.Errorf("run %d: the time since its start is incomplete", run+1)
 		}
@@ -165,5 +169,36 @@ func TestNodeAHistoryOfUntracedTrafficIsIncomplete(t *testing.T) {
 		if code, _, _ := runCLI(t, "", append([]string{"query", history, "--count"}, within...)...); code != exitIncomplete {
 			t.Errorf("query %v exits with %d", within, code)
 		}
+	}
+}
+
+// The command ends before its next check of the bindings.
+func TestNodeAnExportNoticesALostBindingAtItsEnd(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.exchange("shop", amqp.ExchangeTopic)
+	file := filepath.Join(t.TempDir(), "shop.jsonl")
+
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	ended := make(chan int, 1)
+	go func() {
+		args := []string{"export", "--amqp", a.url, "--management", a.management, "--exchange", "shop", "--accept", "mandatory", "--out", file}
+		ended <- run(ctx, args, stdio{strings.NewReader(""), io.Discard, io.Discard, testEnv()})
+	}()
+	eventual(t, "the copy is bound", func() bool {
+		var result struct{ Routed bool }
+		message := map[string]any{"properties": struct{}{}, "routing_key": "order.new", "payload": "0", "payload_encoding": "string"}
+		return a.node.API(http.MethodPost, "exchanges/"+a.vhost+"/shop/publish", message, &result) == nil && result.Routed
+	})
+
+	noError(t, a.ch.ExchangeDelete("shop", false, false))
+	a.exchange("shop", amqp.ExchangeTopic)
+	a.put("shop", "order.new", 1, 2)
+	interrupt()
+
+	code := <-ended
+	if ofFile, _, _ := runCLI(t, "", "query", file, "--count"); code != exitIncomplete || ofFile != exitIncomplete {
+		t.Errorf("export exits with %d, and a query of its file with %d, want %d", code, ofFile, exitIncomplete)
 	}
 }

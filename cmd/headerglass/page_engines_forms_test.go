@@ -51,8 +51,10 @@ func (j *engineJourney) backToInspectedExport() {
 	j.Click("form.paste button", "Inspect")
 	j.Await("its messages are listed", `location.search + $$(".found tbody tr").length`, lines)
 
+	j.Await("the page is loaded", `document.readyState`, "complete")
 	j.Click(".found tbody a", "2")
 	j.Await("one is open", `$("#inspector .summary")?.textContent.includes("headerglass replay")`, true)
+	j.Await("the page is loaded", `document.readyState`, "complete")
 	j.Back()
 	j.Await("the list is back", `$$(".found tbody tr").length`, lines)
 }

@@ -52,6 +52,8 @@ type copier struct {
 	history    *copyHistory
 	earlier    copyHistory // as the session found it
 	resumes    bool        // the session has found messages, and has not recorded the gap after them yet
+	// storedBefore is the last of those messages.
+	storedBefore uint64
 
 	arrivedAtCount atomic.Uint64 // the sink's, when the queue was last counted
 
@@ -66,8 +68,9 @@ func (s *session) gatherCopy() *Error {
 	k := &copier{
 		s: s, cfg: &c.cfg, facts: s.facts, bound: map[copyplan.ID]*copyplan.Binding{},
 		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory,
-		resumes: c.cfg.Archive.Snapshot().Last() > 0,
+		storedBefore: c.cfg.Archive.Snapshot().Last(),
 	}
+	k.resumes = k.storedBefore > 0
 	k.facts.Queue = preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit}
 	k.learn(s.managed)
 

@@ -268,6 +268,9 @@ func (k *copier) end(drain bool) {
 		return
 	}
 	k.stopWatching()
+	if drain && !k.handedOver {
+		k.checkBindingsLast()
+	}
 
 	// Deleting the queue also removes whatever bindings are left after a failure.
 	k.ending.Store(true)
@@ -285,6 +288,24 @@ func (k *copier) end(drain bool) {
 	}
 	clear(k.bound)
 	k.report()
+}
+
+// checkBindingsLast records a gap that has begun since the last check, for what outlasts the copy: a command's result,
+// or a history.
+func (k *copier) checkBindingsLast() {
+	c := k.s.c
+	if k.cfg.copiesQueue() || (!k.cfg.ExitOnError && k.cfg.History == nil) || c.api() == nil || k.managed.Err != nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), min(management.ProbeTimeout, k.cfg.CloseTimeout/2))
+	defer cancel()
+	if snapshot := c.host.api.Ask(ctx, c.subject(k.s.queue)); snapshot != nil {
+		k.forgetLostBindings(snapshot.Bindings(k.s.queue))
+	}
+	if !k.suspendedAt.IsZero() {
+		c.status.gapSince(k.suspendedAt)
+	}
 }
 
 func (k *copier) unbindAll() *Error {

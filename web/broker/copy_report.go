@@ -70,9 +70,6 @@ func (k *copier) report() {
 	}
 
 	r.ChangesRouting = (k.granted != nil || k.cfg.KeepsRouting) && !k.facts.Routed && k.facts.WidensRouting()
-	if r.ChangesRouting {
-		r.notes = append(r.notes, "While this copy runs, a mandatory message that no other queue wants is not returned to its publisher.")
-	}
 
 	vhost := k.s.c.dialer.VHost()
 	switchOn := "The firehose is silent until an administrator runs, on every node: " + traceCommands("trace_on", vhost, nil)[0]
@@ -103,9 +100,16 @@ func (k *copier) recordGap(leavesOut bool) {
 		return
 	}
 
-	ended := k.s.c.status.missedUntil()
+	c := k.s.c
+	if stored := k.cfg.Archive.Snapshot(); k.resumes && c.status.gapEndedAt().IsZero() { // the list shows where the last run ended
+		if last, err := stored.Get(k.storedBefore); err == nil {
+			c.status.gapSince(last.Received())
+		}
+	}
+
+	ended := c.status.missedUntil()
 	if k.resumes { // nothing was copied between the last session, or the last run, and this one
-		ended = k.s.c.now()
+		ended = c.now()
 	}
 	if err := k.cfg.History.RecordGap(ended, leavesOut); err != nil {
 		k.cfg.Logger.Warn("the history cannot record that the copy has missed messages", "error", err)
@@ -176,6 +180,9 @@ func (r *copyReport) describe(s *source.Status, c *Consumer, lostAt time.Time) {
 	s.Copying = new(r.Copying)
 	s.Copying.Overflowed = full || r.dropped > 0
 	s.Notes = append(s.Notes, r.notes...)
+	if r.ChangesRouting && s.State.Ready() {
+		s.Notes = append(s.Notes, "While this copy runs, a mandatory message that no other queue wants is not returned to its publisher.")
+	}
 
 	if r.whileEmpty != "" && c.counts.stored.Load() == 0 {
 		s.Notes = append(s.Notes, r.whileEmpty)
