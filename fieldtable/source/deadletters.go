@@ -10,8 +10,6 @@ type DeadLetters struct {
 	Rest []QueueInVHost
 	// Cluster is the name that the broker gives itself; empty if unknown.
 	Cluster string
-	// Unattended are those of the others that hold messages and have no consumer.
-	Unattended []QueueInVHost
 	// Dropping are the queues that have a dead-letter exchange, but whose dead letters reach no queue.
 	Dropping []QueueInVHost
 	// Routes names the queues that an exchange leads to, for each virtual host of Others.
@@ -40,8 +38,6 @@ type DeadLetterQueue struct {
 	FedBy []string
 	// CopiesOf are the queues that are the home of dead letters which this one receives too.
 	CopiesOf []string
-	// Ambiguous says that it may be a work queue, so that only its messages that record a failure count.
-	Ambiguous bool
 	// Depths are its message counts of up to the last hour, the oldest first. Nil: they are unknown.
 	Depths []int64
 	// ReadCounts says that reading it counts as a delivery of each message.

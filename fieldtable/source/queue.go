@@ -38,10 +38,14 @@ type Queue struct {
 	Delays bool
 	// Delay is that TTL.
 	Delay time.Duration
-	// PassesOn is set if its role is to delay messages for other queues, so that it needs no consumer.
-	PassesOn bool
+	// ExpiresInto names the queues into which its messages expire, or may by their own expiration. ExpiresToWorker is set if
+	// they then reach a work queue that is consumed. Both are set only if it LacksConsumer.
+	ExpiresInto     []string
+	ExpiresToWorker bool
 	// HoldsDeadLetters is set if its name or its wiring says that failures come to rest in it.
 	HoldsDeadLetters bool
+	// Ambiguous says that it may be a work queue all the same, so that only its messages that record a failure count.
+	Ambiguous bool
 	// Obstacle is what the preflight check says to the listed facts. Only DeadLetters has it.
 	Obstacle Obstacle
 	// These are set where the broker did not report Ready and Unacknowledged, Consumers, the rates,
@@ -52,11 +56,9 @@ type Queue struct {
 // Counts reports whether the queue counts deliveries, so that looking uses messages up.
 func (q Queue) Counts() bool { return q.Type == "quorum" || q.Limited }
 
-// LacksWorker reports whether messages wait for an application, and none is there. Dead letters, delayed messages
-// and those of a stream wait for nobody.
-func (q Queue) LacksWorker() bool {
-	atRest := q.HoldsDeadLetters || q.PassesOn || q.Type == "stream"
-	return q.Ready > 0 && q.Consumers == 0 && !q.ConsumersUnknown && !q.Polled && !atRest
+// LacksConsumer reports whether messages wait, and no consumer is subscribed. Those of a stream wait for nobody.
+func (q Queue) LacksConsumer() bool {
+	return q.Ready > 0 && q.Consumers == 0 && !q.ConsumersUnknown && q.Type != "stream"
 }
 
 // Queues are those of a virtual host whose names hold a text, at most as many as were asked for.

@@ -70,38 +70,55 @@ func (r *Row) settings() string {
 	return strings.Join(parts, " · ")
 }
 
-// user says who takes its messages, or why nobody needs to. It is empty if nothing waits and nobody is there.
+// user says who is subscribed, or that nobody is although messages wait. Dead letters wait for nobody, but a queue
+// that may hold other messages too can have lost its worker.
 func (r *Row) user() string {
 	switch {
 	case r.Consumers > 0:
 		return kit.Plural(r.Consumers, "consumer")
-	case r.HoldsDeadLetters, r.Type == "stream":
+	case r.HoldsDeadLetters && r.content() == "":
 		return ""
-	case r.Polled:
-		return "polled"
-	case r.PassesOn && r.Delays:
-		return "delays by " + hold(r.Delay)
-	case r.PassesOn:
-		return "delays by each message's expiration"
-	case r.Depth() == 0:
-		return ""
-	case r.ConsumersUnknown:
+	case r.LacksConsumer():
+		return noConsumer
+	case r.ConsumersUnknown && r.Ready > 0 && r.Type != "stream":
 		return "consumers unknown"
 	}
-	return "no consumer"
+	return ""
 }
 
-// stuck reports whether its lack of a consumer is a warning. Without a consumer, unacked messages are those of a worker
-// that has fetched them, unless headerglass has the queue open.
-func (r *Row) stuck() bool {
-	return r.LacksWorker() && (r.Unacknowledged == 0 || r.Source != "")
-}
+const noConsumer = "no consumer"
 
+// stuck reports whether its lack of a consumer is a warning.
+func (r *Row) stuck() bool { return r.user() == noConsumer && !r.ExpiresToWorker }
+
+// use says what is known of who takes its messages. It leaves out a warning, which is shown before it.
 func (r *Row) use() string {
-	if r.Unacknowledged == 0 {
-		return joined(r.user(), r.hidden())
+	var parts []string
+	if !r.stuck() {
+		parts = append(parts, r.user())
 	}
-	return joined(r.user(), kit.Num(r.Unacknowledged)+" unacked", r.hidden())
+	if r.Polled && r.Consumers == 0 {
+		parts = append(parts, "polled")
+	}
+	if r.user() == noConsumer {
+		parts = append(parts, r.expiry())
+	}
+	if r.Unacknowledged > 0 {
+		parts = append(parts, kit.Num(r.Unacknowledged)+" unacked")
+	}
+	return joined(append(parts, r.hidden())...)
+}
+
+func (r *Row) expiry() string {
+	switch into := fewNames(r.ExpiresInto); {
+	case r.Delays && into != "":
+		return "messages expire into " + into + " after " + hold(r.Delay)
+	case r.Delays:
+		return "messages expire after " + hold(r.Delay)
+	case into != "":
+		return "messages may expire into " + into
+	}
+	return ""
 }
 
 func (r *Row) hidden() string {

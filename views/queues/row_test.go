@@ -1,6 +1,7 @@
 package queues
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -27,29 +28,42 @@ func TestRatesLeaveOutOurOwnReading(t *testing.T) {
 	}
 }
 
-func TestOnlyAMissingWorkerIsAWarning(t *testing.T) {
+func TestNoConsumerIsSaidWhereverMessagesWait(t *testing.T) {
+	into := []string{"work"}
 	for name, c := range map[string]struct {
-		queue       source.Queue
-		source, use string
-		warns       bool
+		queue source.Queue
+		use   string // a warning is in brackets
 	}{
-		"stuck":           {source.Queue{Ready: 5}, "", "no consumer", true},
-		"stuck and open":  {source.Queue{Ready: 5}, "q", "no consumer", true},
-		"empty":           {source.Queue{}, "", "", false},
-		"worked on":       {source.Queue{Ready: 5, Consumers: 2, Unacknowledged: 500}, "", "2 consumers · 500 unacked", false},
-		"polled":          {source.Queue{Ready: 5, Polled: true}, "", "polled", false},
-		"a long job":      {source.Queue{Ready: 5, Unacknowledged: 1}, "", "no consumer · 1 unacked", false},
-		"dead letters":    {source.Queue{Ready: 5, HoldsDeadLetters: true}, "", "", false},
-		"a delay queue":   {source.Queue{Ready: 5, PassesOn: true, Delays: true, Delay: 30 * time.Second}, "", "delays by 30 seconds", false},
-		"a retry queue":   {source.Queue{Ready: 5, PassesOn: true}, "", "delays by each message's expiration", false},
-		"jobs with a TTL": {source.Queue{Ready: 5, Delays: true, Delay: 24 * time.Hour}, "", "no consumer", true},
-		"hidden messages": {source.Queue{Hidden: source.Hidden{Delayed: 2}}, "", "2 more hidden by the queue", false},
-		"a stream":        {source.Queue{Ready: 5, Type: "stream"}, "", "", false},
-		"no statistics":   {source.Queue{Ready: 5, ConsumersUnknown: true}, "", "consumers unknown", false},
+		"stuck":           {source.Queue{Ready: 5}, "[no consumer]"},
+		"empty":           {source.Queue{}, ""},
+		"worked on":       {source.Queue{Ready: 5, Consumers: 2, Unacknowledged: 500}, "2 consumers · 500 unacked"},
+		"polled":          {source.Queue{Ready: 5, Polled: true}, "[no consumer] polled"},
+		"polled empty":    {source.Queue{Polled: true}, "polled"},
+		"a long job":      {source.Queue{Ready: 5, Unacknowledged: 1}, "[no consumer] 1 unacked"},
+		"the last job":    {source.Queue{Unacknowledged: 1}, "1 unacked"},
+		"dead letters":    {source.Queue{Ready: 5, HoldsDeadLetters: true}, ""},
+		"maybe jobs":      {source.Queue{Ready: 5, HoldsDeadLetters: true, Ambiguous: true}, "[no consumer]"},
+		"hidden messages": {source.Queue{Hidden: source.Hidden{Delayed: 2}}, "2 more hidden by the queue"},
+		"a stream":        {source.Queue{Ready: 5, Type: "stream"}, ""},
+		"no statistics":   {source.Queue{Ready: 5, ConsumersUnknown: true}, "consumers unknown"},
+		"a retry queue":   {source.Queue{Ready: 5, ExpiresInto: into, ExpiresToWorker: true}, "no consumer · messages may expire into work"},
+		"a TTL":           {source.Queue{Ready: 5, Delays: true, Delay: time.Minute}, "[no consumer] messages expire after 1 minute"},
+		"a delay queue": {
+			source.Queue{Ready: 5, ExpiresInto: into, ExpiresToWorker: true, Delays: true, Delay: 30 * time.Second},
+			"no consumer · messages expire into work after 30 seconds",
+		},
+		"jobs with a TTL": {
+			source.Queue{Ready: 5, ExpiresInto: into, Delays: true, Delay: 24 * time.Hour},
+			"[no consumer] messages expire into work after 24 hours",
+		},
 	} {
-		row := Row{DeadLetterQueue: source.DeadLetterQueue{Queue: c.queue}, Source: c.source}
-		if row.use() != c.use || row.stuck() != c.warns {
-			t.Errorf("%s: got %q and the warning %t, want %q and %t", name, row.use(), row.stuck(), c.use, c.warns)
+		row := Row{DeadLetterQueue: source.DeadLetterQueue{Queue: c.queue}}
+		got := row.use()
+		if row.stuck() {
+			got = strings.TrimSpace("[no consumer] " + got)
+		}
+		if got != c.use {
+			t.Errorf("%s: got %q, want %q", name, got, c.use)
 		}
 	}
 }

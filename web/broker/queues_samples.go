@@ -81,7 +81,7 @@ func mayBePolled(queues []source.QueueInVHost) (found []*source.QueueInVHost) {
 	const most = 20
 
 	for i := range queues {
-		if q := &queues[i]; q.Fetched && q.LacksWorker() {
+		if q := &queues[i]; q.Fetched && !q.Polled && q.LacksConsumer() {
 			found = append(found, q)
 		}
 	}

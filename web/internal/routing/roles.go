@@ -95,23 +95,24 @@ func (r *Roles) Of(queue string) Role {
 	return readName(queue).role
 }
 
-// Delays reports whether a queue only lets messages wait until they expire into a work queue. A work queue with a TTL
-// looks much the same, but its messages expire into a dead-letter queue, or into its own retry queue.
-func (r *Roles) Delays(queue string, isWorkQueue func(string) bool) bool {
+// ExpiresInto returns the sorted queues that can get the expired messages of a queue. One without a TTL has such queues
+// only if it is named for retries, whose messages have an expiration of their own.
+func (r *Roles) ExpiresInto(queue string) (names []string) {
 	q := r.queues[queue]
 	if q == nil || !q.passesOn() {
-		return false
+		return nil
 	}
 
 	for _, flow := range r.index.from[queue] {
-		for _, target := range flow.route.Queues {
-			retries := r.queues[target.Name] != nil && r.queues[target.Name].returns
-			if isWorkQueue(target.Name) && (q.returns || !retries) {
-				return true
+		for _, reached := range flow.route.Queues {
+			if target := r.queues[reached.Name]; target != nil && !target.Copy {
+				names = append(names, target.Name)
 			}
 		}
 	}
-	return false
+
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // RoleByName returns what a queue's name alone says of it.

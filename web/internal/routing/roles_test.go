@@ -124,32 +124,27 @@ func TestKeepsFailures(t *testing.T) {
 	}
 }
 
-func TestADelayQueueIsToldFromAWorkQueueWithATTL(t *testing.T) {
+func TestMessagesExpireIntoTheDeadLetterTargets(t *testing.T) {
 	for statements, want := range map[string]string{
-		"work >> - work.dlq; work.dlq":                               "",
-		"work >> x; rest < x #":                                      "",
-		"work >> nowhere":                                            "",
-		"pay.retry > - pay.dlq; pay.dlq":                             "",
-		"work > - work.retry; work.retry > - work":                   "work.retry",
-		"work >> - work.retry; work.retry >> - work":                 "work.retry",
-		"work > - work.dlq; work.dlq >> - work":                      "work.dlq",
-		"work > - work.dlq; work.dlq > - work":                       "",
-		"bill < e #; bill.5s >> e":                                   "bill.5s",
-		"later >> - work; work > - rest; rest":                       "later",
-		"delay.2 >> - delay.1; delay.1 >> e; bill < e #; b < e #":    "delay.2 delay.1",
-		"bill < events #; bill > x; later < x #; later >> events; a": "later",
+		"q >> - q.dlq; q.dlq":               "q: q.dlq",
+		"q >> e; bill < e #; audit < e #":   "q: audit bill",
+		"q >> nowhere":                      "",
+		"q > - q.dlq; q.dlq":                "",
+		"q > - q.retry; q.retry > - q":      "q.retry: q",
+		"q >> - q.retry; q.retry >> - q":    "q: q.retry, q.retry: q",
+		"q > - q.dlq; q.dlq >> - q":         "q.dlq: q",
+		"two >> - one; one >> - bill; bill": "two: one, one: bill",
 	} {
 		m := wired(statements)
-		isWorkQueue := func(queue string) bool { return m.Roles().Of(queue) == WorkQueue }
 
 		var got []string
 		for _, q := range m.facts.Queues {
-			if m.Roles().Delays(q.Name, isWorkQueue) {
-				got = append(got, q.Name)
+			if into := m.Roles().ExpiresInto(q.Name); into != nil {
+				got = append(got, q.Name+": "+strings.Join(into, " "))
 			}
 		}
-		if strings.Join(got, " ") != want {
-			t.Errorf("%s: %q delay, want %q", statements, got, want)
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s: got %q, want %q", statements, got, want)
 		}
 	}
 }

@@ -40,21 +40,35 @@ func (w Wiring) HoldsDeadLetters(q source.Queue) bool {
 	return w.Roles.Of(q.Name) != routing.WorkQueue && (q.Consumers == 0 || routing.NamedForFailures(q.Name))
 }
 
-// SetRoles sets HoldsDeadLetters and PassesOn. A delay queue is told from a work queue with a TTL by where its
-// messages go, so queues should have those too.
+// SetRoles sets what the wiring says of each queue. Only the given queues count as consumed.
 func (w Wiring) SetRoles(queues []source.Queue) {
-	attended := map[string]bool{} // wired like a dead-letter queue, but with a worker
+	worked := map[string]bool{}
 	for i := range queues {
 		q := &queues[i]
 		q.HoldsDeadLetters = w.HoldsDeadLetters(*q)
-		attended[q.Name] = !q.HoldsDeadLetters
+		q.Ambiguous = w.Roles.Of(q.Name) == routing.Ambiguous
+		worked[q.Name] = !q.HoldsDeadLetters && (q.Consumers > 0 || q.Polled)
 	}
 
-	worksOn := func(queue string) bool { return attended[queue] || w.Roles.Of(queue) == routing.WorkQueue }
 	for i := range queues {
 		q := &queues[i]
-		q.PassesOn = w.Roles.Delays(q.Name, worksOn) || (w.Incomplete != nil && q.Delays)
+		if q.LacksConsumer() {
+			q.ExpiresInto = w.Roles.ExpiresInto(q.Name)
+			q.ExpiresToWorker = w.reachAny(q.ExpiresInto, worked, map[string]bool{}) || (w.Incomplete != nil && q.Delays)
+		}
 	}
+}
+
+// reachAny reports whether one of the queues is wanted, or expires into one that is. Delay queues can form a chain.
+func (w Wiring) reachAny(queues []string, wanted, visited map[string]bool) bool {
+	return slices.ContainsFunc(queues, func(queue string) bool {
+		if visited[queue] {
+			return false
+		}
+
+		visited[queue] = true
+		return wanted[queue] || w.reachAny(w.Roles.ExpiresInto(queue), wanted, visited)
+	})
 }
 
 // MayHaveAny reports whether a virtual host may have a dead-letter queue, even an empty one or one with a consumer.
@@ -80,20 +94,16 @@ func (host *VHost) AddTo(all *source.DeadLetters) {
 
 		if q.HoldsDeadLetters {
 			all.Queues = append(all.Queues, source.DeadLetterQueue{
-				Queue:     q,
-				VHost:     host.Name,
-				FedBy:     host.Roles.FedBy(q.Name),
-				CopiesOf:  host.Roles.CopiesIn(q.Name).Homes,
-				Ambiguous: host.Roles.Of(q.Name) == routing.Ambiguous,
+				Queue:    q,
+				VHost:    host.Name,
+				FedBy:    host.Roles.FedBy(q.Name),
+				CopiesOf: host.Roles.CopiesIn(q.Name).Homes,
 			})
 			continue
 		}
 
 		others++
 		all.Rest = append(all.Rest, source.QueueInVHost{Queue: q, VHost: host.Name})
-		if Unattended(q) {
-			all.Unattended = append(all.Unattended, source.QueueInVHost{Queue: q, VHost: host.Name})
-		}
 	}
 	all.Others[host.Name] = others
 }
