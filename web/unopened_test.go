@@ -54,6 +54,14 @@ func TestSearchSaysWhichQueuesItLeavesOut(t *testing.T) {
 	}
 }
 
+func TestATextThatNamesAQueueCanBeSearchedForToo(t *testing.T) {
+	f := picking(t, &fakePicker{})
+	f.cfg.Overview = &unopenedBroker{}
+
+	f.get("/queues?name=mail").wantText(">emails<", "Search for messages", `href="/?q=mail&amp;typed=1"`).wantUnnamed("No queue has")
+	f.get("/queues").wantUnnamed("Search for messages")
+}
+
 func TestSearchNamesNoQueueThatCannotBeOpened(t *testing.T) {
 	f := picking(t, nil)
 	f.cfg.Overview = &unopenedBroker{}
