@@ -70,6 +70,15 @@ func TestQueuesListsTheExchangesInUse(t *testing.T) {
 	f.get("/queues").want(http.StatusOK).wantUnnamed("shop.events", "Watch all traffic")
 }
 
+// The API has no rate for what AMQP 1.0 clients publish.
+func TestQueuesShowsNoRateThatWasNotCounted(t *testing.T) {
+	f, p := withExchanges(t, 0)
+	f.get("/queues").wantText(`in/s">12<`).wantUnnamed(`/s">0<`)
+
+	p.exchanges.Published["shop"] = 0
+	f.get("/queues").wantText("Watch all traffic").wantUnnamed(">0/s<")
+}
+
 func TestExchangesAreSortedBeforeTheListIsCut(t *testing.T) {
 	f, _ := withExchanges(t, 5000)
 	if got := f.get("/queues").wantText("200 of 5,003 are shown").openedExchanges(); got[0] != "shop.events" {

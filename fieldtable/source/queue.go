@@ -9,7 +9,8 @@ type Queue struct {
 	State string // "running", "idle", "down" …
 	// Exclusive queues are one connection's.
 	Exclusive bool
-	// Ready and Unacknowledged count messages, In and Out those published and delivered a second.
+	// Ready and Unacknowledged count messages, In and Out those published and delivered a second. A rate
+	// of 0 proves nothing: the broker may have no statistics, and counts no AMQP 1.0 or MQTT client in them.
 	Ready, Unacknowledged int64
 	In, Out               float64
 	// Hidden is in neither count.
@@ -48,9 +49,9 @@ type Queue struct {
 	Ambiguous bool
 	// Obstacle is what the preflight check says to the listed facts. Only DeadLetters has it.
 	Obstacle Obstacle
-	// These are set where the broker did not report Ready and Unacknowledged, Consumers, the rates,
-	// or the policy with all that follows from it. The zero values then mean nothing.
-	DepthUnknown, ConsumersUnknown, RatesUnknown, PolicyUnknown bool
+	// These are set where the broker did not report Ready and Unacknowledged, Consumers, or the policy
+	// with all that follows from it. The zero values then mean nothing.
+	DepthUnknown, ConsumersUnknown, PolicyUnknown bool
 }
 
 // Counts reports whether the queue counts deliveries, so that looking uses messages up.

@@ -69,7 +69,7 @@ func (c column) exchangeKey(x source.Exchange) sortKey {
 	case byType:
 		return textKey(x.Type)
 	default:
-		return numberKey(x.In, true)
+		return rateKey(x.In)
 	}
 }
 
@@ -91,13 +91,6 @@ func typeOf(x source.Exchange) string {
 		return joined(x.Type, "internal")
 	}
 	return x.Type
-}
-
-// ratesKnown is false on a broker without statistics, where every exchange looks idle. Only its queues tell.
-func (l *lists) ratesKnown() bool {
-	ofDeadLetters := slices.ContainsFunc(l.All.Queues, func(q source.DeadLetterQueue) bool { return !q.RatesUnknown })
-	ofOthers := slices.ContainsFunc(l.All.Rest, func(q source.QueueInVHost) bool { return !q.RatesUnknown })
-	return ofDeadLetters || ofOthers || slices.ContainsFunc(l.Exchanges.List, func(x source.Exchange) bool { return x.In > 0 })
 }
 
 // exchangesInSeveralVHosts also counts the virtual hosts that have no queue.

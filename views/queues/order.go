@@ -63,6 +63,8 @@ func textKey(text string) sortKey { return sortKey{text: strings.ToLower(text), 
 
 func numberKey(number float64, known bool) sortKey { return sortKey{number: number, known: known} }
 
+func rateKey(rate float64) sortKey { return numberKey(rate, rate > 0) }
+
 func (c column) key(r *Row) sortKey {
 	switch c {
 	case byName:
@@ -78,9 +80,9 @@ func (c column) key(r *Row) sortKey {
 	case byUse:
 		return useKey(r)
 	case byIn:
-		return numberKey(r.inRate())
+		return rateKey(r.In)
 	case byOut:
-		return numberKey(r.outRate())
+		return rateKey(r.outRate())
 	case byAge:
 		return numberKey(-float64(r.FirstSent.UnixMilli()), !r.FirstSent.IsZero())
 	default:

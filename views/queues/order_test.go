@@ -14,7 +14,7 @@ func TestEachColumnSorts(t *testing.T) {
 		{VHost: "b", Queue: source.Queue{Name: "audit", Consumers: 1, In: 31, Out: 2}},
 		{VHost: "a", Queue: source.Queue{Name: "Celery", Consumers: 8, Ready: 600, In: 4, Out: 44, FirstSent: noon}},
 		{VHost: "b", Queue: source.Queue{Name: "emails", Ready: 90, FirstSent: noon.Add(-time.Hour), Type: "quorum"}},
-		{VHost: "a", Queue: source.Queue{Name: "new", DepthUnknown: true, RatesUnknown: true}},
+		{VHost: "a", Queue: source.Queue{Name: "new", DepthUnknown: true}},
 	}}
 
 	for sortby, want := range map[string]string{
@@ -26,7 +26,7 @@ func TestEachColumnSorts(t *testing.T) {
 		"settings":  "emails Celery new audit",
 		"use:desc":  "emails Celery audit new",
 		"in:desc":   "audit Celery emails new",
-		"out":       "emails audit Celery new",
+		"out":       "audit Celery emails new",
 		"age:desc":  "emails Celery new audit",
 		"age":       "Celery emails new audit",
 		"fed":       "Celery emails audit new", // a column of the other table

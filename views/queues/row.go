@@ -128,38 +128,36 @@ func (r *Row) hidden() string {
 	return kit.Num(r.Hidden.Count()) + " more hidden by the queue"
 }
 
-// outRate is not known where it would mislead.
-func (r *Row) outRate() (perSecond float64, known bool) {
-	// The broker counts headerglass's reads as deliveries, also for a while after a queue was closed.
-	if r.Source == "" && r.Consumers > 0 {
-		return r.Out, true
+// outRate is 0 where it would mislead.
+func (r *Row) outRate() float64 {
+	switch {
+	case r.Source == "" && r.Consumers > 0: // otherwise it may have headerglass's reads, also for a while after a queue was closed
+		return r.Out
+	case r.Type == "stream": // there headerglass acks too
+		return 0
 	}
-	// In a stream, headerglass acks too.
-	return r.Taken, r.Type != "stream" && !r.RatesUnknown
+	return r.Taken
 }
 
-func (r *Row) inRate() (perSecond float64, known bool) { return r.In, !r.RatesUnknown }
-
-// perSecond is a cell below a heading that has the unit.
-func perSecond(rate float64, known bool) string {
-	if !known {
+// perSecond is a cell below a heading that has the unit. It is empty for 0, which the broker also reports for traffic
+// that it does not count.
+func perSecond(rate float64) string {
+	if rate <= 0 {
 		return ""
 	}
 	return strings.TrimSuffix(kit.Rate(rate), "/s")
 }
 
-// rates is empty if nothing moves.
+// rates is empty if nothing is known to move.
 func (r *Row) rates() string {
-	out, known := r.outRate()
-	switch {
-	case r.In == 0 && (out == 0 || !known):
-		return ""
-	case !known:
-		return "in " + kit.Rate(r.In)
-	case r.In == 0 && r.HoldsDeadLetters: // the broker does not count dead letters as published
-		return "out " + kit.Rate(out)
+	var parts []string
+	if r.In > 0 {
+		parts = append(parts, "in "+kit.Rate(r.In))
 	}
-	return "in " + kit.Rate(r.In) + ", out " + kit.Rate(out)
+	if out := r.outRate(); out > 0 {
+		parts = append(parts, "out "+kit.Rate(out))
+	}
+	return strings.Join(parts, ", ")
 }
 
 // notes follow the name of a dead-letter queue.

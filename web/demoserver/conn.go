@@ -152,6 +152,7 @@ func (ch *channel) settle(from, to int, requeue bool) {
 			back[d.queue] = append(back[d.queue], d.entry)
 		} else {
 			d.queue.unsettled--
+			d.queue.acked.add()
 		}
 	}
 	if from == 0 {
@@ -374,6 +375,7 @@ func (c *conn) content(kind byte, id uint16, payload []byte) (after func(), ok b
 		return nil, true
 	}
 	ch.incoming = nil
+	c.s.meterOf(in.message.Exchange).add()
 	var names []string
 	for _, key := range append(in.message.takeBCC(), in.message.RoutingKey) {
 		names = append(names, c.s.route(in.message.Exchange, key, in.message)...)

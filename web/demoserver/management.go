@@ -113,8 +113,11 @@ func (s *Server) describeQueue(name string) (any, bool) {
 		"name": name, "vhost": s.cfg.VHost, "type": "classic", "state": "running", "arguments": arguments,
 		"auto_delete": q.autoDelete, "exclusive": q.owner != nil, "consumers": len(q.consumers),
 		"messages": q.size(), "messages_ready": q.waiting(), "messages_unacknowledged": q.unsettled,
-		"reductions":    time.Now().UnixMilli(),                                            // a change tells a trial that the counts are fresh
-		"message_stats": jsonObject{"publish": q.place, "ack": q.place - uint64(q.size())}, // #nosec G115 -- a length
+		"reductions": time.Now().UnixMilli(), // a change tells a trial that the counts are fresh
+		"message_stats": jsonObject{
+			"publish": q.place, "ack": q.place - uint64(q.size()), // #nosec G115 -- a length
+			"publish_details": q.published.describe(), "ack_details": q.acked.describe(),
+		},
 	}, true
 }
 
@@ -123,7 +126,14 @@ func (s *Server) describeExchange(name string) (any, bool) {
 	if name == "amq.default" { // the API's name for the default exchange
 		kind = "direct"
 	}
-	return jsonObject{"name": name, "vhost": s.cfg.VHost, "type": kind, "auto_delete": false, "arguments": jsonObject{}}, kind != ""
+	if kind == "" {
+		return nil, false
+	}
+
+	return jsonObject{
+		"name": name, "vhost": s.cfg.VHost, "type": kind, "auto_delete": false, "arguments": jsonObject{},
+		"message_stats": jsonObject{"publish_in_details": s.meterOf(name).describe()},
+	}, true
 }
 
 func (s *Server) describeBindings(wanted func(binding) bool) []jsonObject {

@@ -29,6 +29,8 @@ type queue struct {
 	onPublish  func(Message) // see Server.OnPublish
 	// deadLetterQueue is only listed: see Server.ListDeadLetterQueue.
 	deadLetterQueue string
+
+	published, acked meter
 }
 
 func (q *queue) waiting() int { return len(q.ready) - q.head }
@@ -38,6 +40,7 @@ func (q *queue) size() int { return q.waiting() + q.unsettled }
 
 func (q *queue) push(m Message) {
 	q.place++
+	q.published.add()
 	q.ready = append(q.ready, entry{place: q.place, redelivered: m.Redelivered, message: m})
 }
 

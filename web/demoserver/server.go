@@ -51,6 +51,7 @@ type Server struct {
 	conns  map[*conn]struct{}
 	queues map[string]*queue
 	kinds  map[string]string // exchange to type
+	meters map[string]*meter // by exchange
 	// implied has the undeclared exchanges that routed messages have named, each with the exchange that it leads to.
 	implied  map[string]string
 	bindings []binding
@@ -95,6 +96,7 @@ func Listen(addr string, cfg Config) (*Server, error) {
 		conns:    map[*conn]struct{}{},
 		queues:   map[string]*queue{},
 		kinds:    map[string]string{},
+		meters:   map[string]*meter{},
 		implied:  map[string]string{},
 	}
 	s.wg.Go(s.accept)
@@ -207,6 +209,7 @@ func (s *Server) Route(ctx context.Context, exchange, key string, m Message) err
 	if m.Exchange != "" && s.kinds[m.Exchange] == "" && s.kinds[exchange] != "" {
 		s.implied[m.Exchange] = exchange
 	}
+	s.meterOf(exchange).add()
 	names := s.route(exchange, key, m)
 	s.mu.Unlock()
 	for _, name := range names {

@@ -218,7 +218,7 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 		Hidden:       q.Hidden(),
 		Taken:        q.Stats.Ack.Rate + q.Stats.DeliverNoAck.Rate + q.Stats.GetNoAck.Rate,
 		AutoDelete:   q.AutoDelete != nil && *q.AutoDelete,
-		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil, RatesUnknown: q.Consumers == nil,
+		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil,
 		PolicyUnknown: possible == nil,
 		Polled:        q.isPolled(),
 		Fetched:       q.Stats.Gets+q.Stats.NoAckGets > 0,
