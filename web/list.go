@@ -69,7 +69,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 	}
 	p.Page, err = s.listPage(r, req, selected)
 	p.LeftOut = left
-	p.Reload = left.StillReading() && selected.IsZero()
+	p.Reload = left != nil && selected.IsZero() && s.readsForSearch(req.View)
 	if p.Cause != nil {
 		p.Title, p.Section = p.Cause.Name(), shell.SectionFailures
 		p.Current = s.stillCurrent(current, req.View, p.Broker)

@@ -67,7 +67,7 @@ func (s *Server) routes() []route {
 	readOnce := &api.Form{
 		Summary:  "Reads each of the chosen queues once, unless that needs consent",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "queue"},
+		Fields:   []string{"token", "queue", "again"},
 		Redirect: "to the search",
 	}
 	compareLive := &api.Form{

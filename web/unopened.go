@@ -20,6 +20,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/respond"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 const (
@@ -62,22 +63,25 @@ func (s *Server) leftOut(r *http.Request, req *params.Request) (*listing.LeftOut
 
 	left.Picks = s.cfg.Pick != nil
 	left.SeveralVHosts = s.listsVHosts()
-	for _, name := range s.sources.Names() {
-		if one, err := req.View.Alone(name); err == nil {
-			left.Open = append(left.Open, listing.Source{Name: name, Status: one.Status()})
-		}
-	}
+	left.InPart = searchedInPart(req)
 	return &left, nil
 }
 
-func (s *Server) askLeftOut(ctx context.Context) (left listing.LeftOut) {
-	var err error
-	left.Unopened, err = s.unopened(ctx, s.recentListing, false)
-	left.Unknown = err != nil
-	if s.cfg.Pick != nil {
-		left.ReadOnce = s.cfg.Pick.Rules().Searched
+func (s *Server) askLeftOut(ctx context.Context) listing.LeftOut {
+	unopened, err := s.unopened(ctx, s.recentListing, false)
+	return listing.LeftOut{Unopened: unopened, Unknown: err != nil}
+}
+
+// readsForSearch reports whether a queue that was chosen for a search will soon have more messages.
+func (s *Server) readsForSearch(v sources.View) bool {
+	if s.cfg.Pick == nil {
+		return false
 	}
-	return left
+
+	chosen := s.cfg.Pick.Rules().Searched
+	return slices.ContainsFunc(v.Statuses(), func(one sources.Named) bool {
+		return one.Mode == source.Peek && one.Loading() && slices.Contains(chosen, one.Name)
+	})
 }
 
 // withoutSource returns the queues that have messages and no source: those with waiting messages, and the others.
@@ -140,7 +144,7 @@ func (s *Server) unopenedPage(w http.ResponseWriter, r *http.Request, failed err
 
 	frame := s.frame(&req)
 	frame.Title = queues.ChoiceTitle
-	choice := queues.Choice{Unopened: found, Unlisted: unlisted != nil, SeveralVHosts: s.listsVHosts()}
+	choice := queues.Choice{Unopened: found, InPart: searchedInPart(&req), Unlisted: unlisted != nil, SeveralVHosts: s.listsVHosts()}
 	if failed == nil {
 		failed = unlisted
 	}
@@ -165,7 +169,8 @@ func (s *Server) serveReadOnce(w http.ResponseWriter, r *http.Request) error {
 	if !s.isToken(r.PostForm.Get("token")) {
 		return errToken
 	}
-	if _, err := s.params.ParseAnyFilter(r); err != nil {
+	req, err := s.params.ParseAnyFilter(r)
+	if err != nil {
 		return err
 	}
 
@@ -174,12 +179,12 @@ func (s *Server) serveReadOnce(w http.ResponseWriter, r *http.Request) error {
 	audit.Step = "search"
 
 	respond.PauseWithoutMessages(r.Context())
-	if err := s.readOnce(r.Context(), r.PostForm["queue"]); err != nil {
+	if err := s.readOnce(r.Context(), r.PostForm["queue"], r.PostForm["again"], searchedInPart(&req)); err != nil {
 		return s.unopenedPage(w, r, err)
 	}
 	awaitBriefly(r.Context(), func() bool { return !s.sources.View().Status().Loading() })
 
-	req, err := s.params.ParseAnyFilter(r) // now there may be others beside the primary source
+	req, err = s.params.ParseAnyFilter(r) // now there may be others beside the primary source
 	if err != nil {
 		return err
 	}
@@ -188,8 +193,8 @@ func (s *Server) serveReadOnce(w http.ResponseWriter, r *http.Request) error {
 }
 
 // readOnce takes only names from the form. All else is as the broker tells it now.
-func (s *Server) readOnce(ctx context.Context, chosen []string) error {
-	if len(chosen) == 0 {
+func (s *Server) readOnce(ctx context.Context, chosen, again []string, inPart []source.SearchedInPart) error {
+	if len(chosen)+len(again) == 0 {
 		return errors.New("choose at least one queue")
 	}
 	waiting, _, err := s.withoutSource(ctx, s.freshListing)
@@ -205,6 +210,13 @@ func (s *Server) readOnce(ctx context.Context, chosen []string) error {
 			names = append(names, q.Name)
 		}
 	}
+	for _, one := range inPart {
+		if one.Rereadable && slices.Contains(again, one.Name) {
+			_ = s.sources.LookOn(one.Name) // a double click was first; otherwise the search names the queue again
+			names = append(names, one.Name)
+		}
+	}
+
 	gate.Of(ctx).Entry.Source = strings.Join(names, ", ")
 	return s.cfg.Overview.ReadOnce(ctx, listed)
 }

@@ -181,3 +181,53 @@ func TestNodeOrderIsFoundInQueuesThatWereNotOpen(t *testing.T) {
 		}
 	}
 }
+
+// A worker takes one message and another arrives, so the depth is as it was read.
+func TestNodeSearchNamesAQueueThatHasChangedSinceItsRead(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	const each = 3
+	a.fill(t, "invoices", false, nil, each)
+	site, end := startPicking(t, a.url, "--management", a.management)
+	const search = "?q=i+%3E%3D+0"
+
+	var page string
+	eventually.Equal(t, hangTimeout, "the offer", func() string {
+		page = string(get(t, site+"/queues/unopened"+search, http.StatusOK))
+		return offeredQueues(page)
+	}, "invoices")
+	token := regexp.MustCompile(`name="token" value="([^"]+)"`).FindStringSubmatch(page)[1]
+
+	awaitSearch := func(want string) {
+		t.Helper()
+		eventually.Equal(t, hangTimeout, "the search", func() string {
+			page = string(get(t, site+"/"+search, http.StatusOK))
+			why := getJSON[struct{ Coverage struct{ Why string } }](t, site+"/api/count"+search).Coverage.Why
+			named := regexp.MustCompile(`invoices</bdi></a> (\([^)]*\))`).FindStringSubmatch(page + "invoices</bdi></a> ()")[1]
+			return fmt.Sprintf("%d rows %s %q", strings.Count(page, " data-seq="), named, why)
+		}, want)
+	}
+	postForm(t, site+"/queues/unopened"+search, url.Values{"token": {token}, "queue": {url.PathEscape(a.vhost) + "/invoices"}})
+	awaitSearch(`3 rows () ""`)
+
+	a.untilWaiting(t, "invoices", each)
+	a.take("invoices", 1, false)
+	awaitSearch(`3 rows (changed since it was read) "stale"`)
+	a.put("", "invoices", each, each+1)
+	a.untilWaiting(t, "invoices", each)
+	awaitSearch(`3 rows (changed since it was read) "stale"`)
+
+	wantSaid(t, page, "Choose queues to search")
+	wantSaid(t, string(get(t, site+"/queues/unopened"+search, http.StatusOK)), `name="again" value="invoices">`, "changed since it was read")
+
+	var clicks sync.WaitGroup
+	for range 2 {
+		clicks.Go(func() { postForm(t, site+"/queues/unopened"+search, url.Values{"token": {token}, "again": {"invoices"}}) })
+	}
+	clicks.Wait()
+	awaitSearch(`3 rows () ""`)
+	wantSaid(t, page, `data-seq="invoices:4"`)
+
+	end()
+	a.untilWaiting(t, "invoices", each)
+}

@@ -20,6 +20,14 @@ type Unopened struct {
 // Count is how many there are with waiting messages.
 func (u Unopened) Count() int { return len(u.Free) + len(u.Asking) + u.Closed + u.Unchecked }
 
+// SearchedInPart is an open source of which a search has not covered every message.
+type SearchedInPart struct {
+	Name   string
+	Reason string // in a few words
+	// Rereadable is set if it can be read again at no cost beyond that of its first read. Failed is set if it holds failures.
+	Rereadable, Failed bool
+}
+
 // Obstacle says why a queue is not read without consent. The zero value says that it is.
 type Obstacle struct {
 	// Reason has a few words, such as "in use". Detail has whole sentences, and may be empty.

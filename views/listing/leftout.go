@@ -2,14 +2,14 @@ package listing
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 )
 
-// mostNamed is how many queues a line above the list names.
+// mostNamed is how many queues a line above the list names before it folds the rest.
 const mostNamed = 5
 
 // LeftOut is what a search of all queues has not covered.
@@ -20,41 +20,47 @@ type LeftOut struct {
 	// Unknown is set if the broker has not told its queues in time.
 	Unknown bool
 	// Picks is set if queues can be opened from the page.
-	Picks bool
-	// Open are the sources that were searched, and ReadOnce names those that were opened for a search.
-	Open     []Source
-	ReadOnce []string
-}
-
-// StillReading reports whether a queue that was chosen for a search will soon have more messages. l may be nil.
-func (l *LeftOut) StillReading() bool {
-	return l != nil && slices.ContainsFunc(l.Open, func(s Source) bool {
-		return s.Mode == source.Peek && s.Loading() && slices.Contains(l.ReadOnce, s.Name)
-	})
+	Picks  bool
+	InPart []source.SearchedInPart
 }
 
 // lacksQueues is false for nil.
 func (l *LeftOut) lacksQueues() bool { return l != nil && (l.Unknown || l.Count() > 0) }
 
 // lacksMessages is false for nil.
-func (l *LeftOut) lacksMessages() bool { return l.lacksQueues() || (l != nil && l.unreadable() > 0) }
+func (l *LeftOut) lacksMessages() bool {
+	return l.lacksQueues() || (l != nil && (l.unreadable() > 0 || len(l.InPart) > 0))
+}
 
 func (l *LeftOut) unreadable() int { return len(l.Unreadable) + l.Unnamed }
 
-// whyUnreadable says in a few words why none of a queue's messages can be read.
-func whyUnreadable(q source.DeadLetterQueue) string {
-	var parts []string
-	if q.Unacknowledged > 0 {
-		parts = append(parts, kit.Num(q.Unacknowledged)+" held unacked")
+// namedQueue is a queue in a line above the list, with a few words on why it is there.
+type namedQueue struct{ name, href, reason string }
+
+func (l *LeftOut) namedAsking(links address.Links) (named []namedQueue) {
+	for _, q := range l.Asking {
+		named = append(named, namedQueue{l.label(q), links.OpenForSearch(q.VHost, q.Name), q.Obstacle.Reason})
 	}
-	if hidden := q.Hidden.Count(); hidden > 0 {
-		parts = append(parts, kit.Num(hidden)+" hidden by the queue")
+	return named
+}
+
+func (l *LeftOut) namedUnreadable(links address.Links) (named []namedQueue) {
+	for _, q := range l.Unreadable {
+		named = append(named, namedQueue{l.label(q), links.QueuesIn(q.VHost, "name", q.Name), kit.WhyUnreadable(q.Queue)})
 	}
-	return strings.Join(parts, ", ")
+	return named
+}
+
+func (l *LeftOut) namedInPart(links address.Links) (named []namedQueue) {
+	for _, s := range l.InPart {
+		named = append(named, namedQueue{links.Label(s.Name), links.OfSource(s.Name), s.Reason})
+	}
+	return named
 }
 
 func (l *LeftOut) offersChoice() bool {
-	return l.Picks && (l.Unknown || len(l.Free) > 0 || len(l.Asking) > mostNamed)
+	rereadable := slices.ContainsFunc(l.InPart, func(s source.SearchedInPart) bool { return s.Rereadable })
+	return l.Picks && (l.Unknown || len(l.Free) > 0 || rereadable || max(len(l.Asking), len(l.Unreadable), len(l.InPart)) > mostNamed)
 }
 
 func (l *LeftOut) summary() string {
@@ -94,40 +100,4 @@ func (l *LeftOut) label(q source.DeadLetterQueue) string {
 		return q.Name + " in " + q.VHost
 	}
 	return q.Name
-}
-
-// inPart returns the open sources that lack waiting messages.
-func (l *LeftOut) inPart() []Source {
-	return slices.DeleteFunc(slices.Clone(l.Open), func(s Source) bool { return s.lack() == "" })
-}
-
-// lack says in a few words which of a queue's waiting messages are not stored. It is empty if all are.
-func (s Source) lack() string {
-	u := s.Unseen()
-	var parts []string
-	add := func(n uint64, what string) {
-		if n > 0 {
-			parts = append(parts, kit.Num(n)+" "+what)
-		}
-	}
-	add(u.Queued, "not read")
-	add(u.Change.Added, "arrived since")
-	add(u.HeldElsewhere, "held by another client")
-	add(u.Hidden.Count(), "hidden by the queue")
-	add(u.Evicted, "evicted")
-	if u.TakenMeanwhile {
-		parts = append(parts, "some left during the read")
-	}
-
-	switch {
-	case s.Scan.Asking, s.State == source.AwaitingConsent:
-		parts = append(parts, "asks first")
-	case s.Error != "":
-		parts = append(parts, "reading has failed")
-	case s.Loading():
-		parts = append(parts, "still being read")
-	case u.Uncounted:
-		parts = append(parts, "not read to its end")
-	}
-	return strings.Join(parts, ", ")
 }

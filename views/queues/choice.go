@@ -15,6 +15,7 @@ type Choice struct {
 	// SeveralVHosts says that the explorer covers more than one.
 	SeveralVHosts bool
 	source.Unopened
+	InPart []source.SearchedInPart
 	// Unlisted is set if the broker has not told its queues.
 	Unlisted bool
 	// Error is why not, or why the last choice was not read.
@@ -24,6 +25,11 @@ type Choice struct {
 // ChoiceValue is what the form sends for a checked queue.
 func ChoiceValue(q source.DeadLetterQueue) string {
 	return url.PathEscape(q.VHost) + "/" + url.PathEscape(q.Name)
+}
+
+// offersAny reports whether the page has a queue to check.
+func (c Choice) offersAny() bool {
+	return len(c.Free) > 0 || slices.ContainsFunc(c.InPart, func(s source.SearchedInPart) bool { return s.Rereadable })
 }
 
 // startsChecked is false where a stopped worker may own the messages.
