@@ -1,6 +1,6 @@
 // @ts-check
 // Keeps a list current whose rows stand still: a sorted one, an older page, or one that ends at a time. live.js renews
-// its status and its total, and counts the new matches. This offers them, and loads the list again when the first
+// its status and its counts, and counts the new matches. This offers them, and loads the list again when the first
 // read has ended.
 import { $, num, root } from "./dom.js";
 import { isUpdating } from "./listevents.js";

@@ -201,7 +201,7 @@ type feedState struct {
 	searching bool // when the feed began
 	rights    source.Rights
 	mayAct    bool
-	// countsOnly is set for a list whose rows stand still. Its chart and its sidebar then do so too.
+	// countsOnly is set for a list whose rows stand still.
 	countsOnly bool
 }
 
@@ -252,7 +252,7 @@ func (l *liveParts) open(s *Server, req params.Request, addr string, state feedS
 			links: s.links(&req),
 			share: s.budget.Open(budget.Feed, addr),
 
-			counts: liveCounts{count: countPart, now: s.cfg.Now, busy: &l.countsSlowly, onlyTotal: state.countsOnly},
+			counts: liveCounts{count: countPart, now: s.cfg.Now, busy: &l.countsSlowly, onlyAfterChange: state.countsOnly},
 		}
 		l.pages[key] = p
 	}
@@ -316,7 +316,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	st.Sources = buf.String()
 	req.View = v // that of a live feed has no messages
 	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != "" || req.Find != "" || listsBody(&req)
-	if !partial && !page.key.countsOnly && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
+	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows
 			page.keys = now
 		}

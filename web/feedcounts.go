@@ -55,10 +55,10 @@ type liveCounts struct {
 	now   func() time.Time
 	// busy is shared by all pages, so that their slow counts take only one query slot.
 	busy *atomic.Bool
-	// onlyTotal leaves out the other parts, and counts again only if the messages have changed.
-	onlyTotal bool
+	// onlyAfterChange counts again only if the messages have changed.
+	onlyAfterChange bool
 
-	shown     string // the stateOf the messages whose total the page has
+	shown     string // the stateOf the messages whose counts the page has
 	nextRound time.Time
 	slow      map[livePart]*slowPart
 	running   *slowCount // or nil
@@ -95,7 +95,6 @@ type liveSummary struct {
 	// totalAsOf and matchesAsOf say when those parts were counted, if that is long ago.
 	totalAsOf, matchesAsOf time.Time
 	kept                   uint64 // when the total was counted
-	state                  string // likewise
 }
 
 // update starts the counts that are due, for one of so many pages. Between two rounds, its result has nothing.
@@ -128,14 +127,18 @@ func (c *liveCounts) update(ctx context.Context, req params.Request, pages int) 
 		return liveSummary{}, err
 	}
 
-	live := c.combine(req, counted, state)
-	c.shown = live.state
-	return live, nil
+	c.shown = state
+	for _, slow := range c.slow {
+		if slow.last == nil || slow.last.state != state {
+			c.shown = ""
+		}
+	}
+	return c.combine(req, counted), nil
 }
 
-// stateOf changes whenever the total of req may have. It is "" if the page is to count regardless.
+// stateOf changes whenever the counts of req may have. It is "" if the page is to count regardless.
 func (c *liveCounts) stateOf(req params.Request) string {
-	if !c.onlyTotal || req.Query.Filter.ReadsClock() {
+	if !c.onlyAfterChange || req.Query.Filter.ReadsClock() {
 		return ""
 	}
 
@@ -165,7 +168,7 @@ func quickLimit(req params.Request, part livePart) time.Duration {
 func (c *liveCounts) round(ctx context.Context, req params.Request, pages int) (counted map[livePart]summary, took time.Duration, err error) {
 	counted = map[livePart]summary{}
 
-	for _, part := range c.partsOf(req) {
+	for _, part := range partsOf(req) {
 		_, hasMatches := counted[matchesPart()]
 		if c.slow[part] != nil || (part.isTotal && hasMatches) {
 			continue
@@ -191,8 +194,8 @@ func (c *liveCounts) round(ctx context.Context, req params.Request, pages int) (
 	return counted, took, nil
 }
 
-func (c *liveCounts) partsOf(req params.Request) (parts []livePart) {
-	if c.onlyTotal {
+func partsOf(req params.Request) (parts []livePart) {
+	if req.Steps { // a conversation has no chart and no sidebar
 		return []livePart{totalPart()}
 	}
 
@@ -285,7 +288,7 @@ func (c *liveCounts) collectSlow(req params.Request, pages int) error {
 }
 
 // combine joins the parts of a round and the last results of the slow ones.
-func (c *liveCounts) combine(req params.Request, counted map[livePart]summary, state string) liveSummary {
+func (c *liveCounts) combine(req params.Request, counted map[livePart]summary) liveSummary {
 	matches, hasMatches := c.newest(matchesPart(), req, counted)
 	live := liveSummary{summary: matches.sum, matchesAsOf: matches.asOf, hasChart: hasMatches, hasSidebar: hasMatches}
 
@@ -297,10 +300,6 @@ func (c *liveCounts) combine(req params.Request, counted map[livePart]summary, s
 	live.Total = total.sum.Total
 	live.totalAsOf = total.asOf
 	live.kept = total.kept
-	live.state = total.state
-	if _, isNew := counted[totalPart()]; isNew {
-		live.state = state
-	}
 
 	live.facets = map[string]*listing.Facet{}
 	for _, name := range req.OpenFacets() {
@@ -327,7 +326,6 @@ type partResult struct {
 	begun time.Time
 	asOf  time.Time // begun if the page must say so, or else zero
 	kept  uint64
-	state string // of a slow part
 }
 
 func (c *liveCounts) newest(part livePart, req params.Request, counted map[livePart]summary) (_ partResult, ok bool) {
@@ -340,7 +338,7 @@ func (c *liveCounts) newest(part livePart, req params.Request, counted map[liveP
 	if slow == nil || slow.last == nil {
 		return partResult{}, false
 	}
-	return partResult{sum: slow.last.sum, begun: slow.last.begun, asOf: slow.asOf(req.View, now), kept: slow.last.kept, state: slow.last.state}, true
+	return partResult{sum: slow.last.sum, begun: slow.last.begun, asOf: slow.asOf(req.View, now), kept: slow.last.kept}, true
 }
 
 // asOf returns the time of the last count if messages have come or gone since, and it is old or will be before the

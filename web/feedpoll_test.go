@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -19,6 +20,7 @@ import (
 type polled struct {
 	rows, skipped int
 	total, status string
+	keys          string
 	loading       bool
 	kinds         []string
 }
@@ -39,9 +41,9 @@ func (f *fixture) feedOf(list string) string {
 func (f *fixture) poll(feed string) (p polled) {
 	f.t.Helper()
 	var messages []struct {
-		T, HTML, Total string
-		Count, Skipped int
-		Loading        bool
+		T, HTML, Total, Keys string
+		Count, Skipped       int
+		Loading              bool
 	}
 	noError(f.t, json.Unmarshal(f.get(feed).want(http.StatusOK).body, &messages))
 
@@ -56,6 +58,7 @@ func (f *fixture) poll(feed string) (p polled) {
 			noError(f.t, err)
 			p.total = strings.Join(strings.Fields(text(total)), " ")
 			p.status = m.HTML
+			p.keys = m.Keys
 			p.loading = m.Loading
 		}
 	}
@@ -89,6 +92,23 @@ func TestAStandingListIsToldItsTotalAndItsNewMatches(t *testing.T) {
 		got := f.poll(feed)
 		if got.rows != 0 || got.skipped != want.skipped || got.total != want.total || !strings.Contains(got.status, "orders.dlq") {
 			t.Errorf("%s: got %d rows, %d new of %q, want no row and %d new of %q", list, got.rows, got.skipped, got.total, want.skipped, want.total)
+		}
+	}
+}
+
+func TestTheSidebarOfAStandingListAgreesWithItsTotal(t *testing.T) {
+	for _, list := range []string{"/?sort=n&facet=parity", "/?before=5&facet=parity", "/?sort=n&facet=parity&q=n", "/?sort=n"} {
+		f := newFixture(t)
+		f.addParities(10)
+		feed := f.feedOf(list)
+		for range 3 {
+			f.add(message{headers: table("n", "0", "parity", "neither")})
+		}
+
+		got := f.poll(feed)
+		names := regexp.MustCompile(`<[^>]*>|\s`).ReplaceAllString(got.keys, "")
+		if !strings.HasPrefix(got.total, "13 ") || !strings.Contains(names, "parity13") || strings.Contains(list, "facet") != strings.Contains(names, "neither3") {
+			t.Errorf("%s: got the total %q beside %q, want 13 in both, and 3 of the new value", list, got.total, names)
 		}
 	}
 }
@@ -149,7 +169,7 @@ func TestTheFeedSaysWhenTheFirstReadHasEnded(t *testing.T) {
 func TestAStandingListCountsOnlyAfterAChange(t *testing.T) {
 	for _, cost := range []time.Duration{50 * time.Millisecond, 2 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
-			c := newCostlyPages(t, map[livePart]time.Duration{totalPart(): cost, matchesPart(): time.Hour, headerPart("region"): time.Hour})
+			c := newCostlyPages(t, map[livePart]time.Duration{totalPart(): cost, matchesPart(): cost, headerPart("region"): cost})
 			req, err := c.params.Parse(requestFor(t, "/live?sort=amount&facet=region&q=amount>%3D0"))
 			noError(t, err)
 			page := c.parts.open(c.Server, req, "a", feedState{countsOnly: true})
@@ -163,8 +183,10 @@ func TestAStandingListCountsOnlyAfterAChange(t *testing.T) {
 				}
 				return total
 			}
-			if total := rest(); !strings.Contains(total, "100</strong>") || c.spent > cost+liveTime {
-				t.Errorf("without arrivals: got %q for %v, want 100 for one count of %v", total, c.spent, cost)
+			rest()
+			spent := c.spent
+			if total := rest(); !strings.Contains(total, "100</strong>") || c.spent > spent {
+				t.Errorf("without arrivals: got %q for %v more, want 100 without another count", total, c.spent-spent)
 			}
 
 			start := time.Now()
