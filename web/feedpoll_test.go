@@ -97,18 +97,24 @@ func TestAStandingListIsToldItsTotalAndItsNewMatches(t *testing.T) {
 }
 
 func TestTheSidebarOfAStandingListAgreesWithItsTotal(t *testing.T) {
-	for _, list := range []string{"/?sort=n&facet=parity", "/?before=5&facet=parity", "/?sort=n&facet=parity&q=n", "/?sort=n"} {
+	const values = "even not 5 neither not 3 odd not 5"
+	for list, want := range map[string]string{
+		"/?sort=n&facet=parity":     values,
+		"/?before=5&facet=parity":   values,
+		"/?sort=n&facet=parity&q=n": values,
+		"/?sort=n":                  "tenant",
+	} {
 		f := newFixture(t)
 		f.addParities(10)
 		feed := f.feedOf(list)
 		for range 3 {
-			f.add(message{headers: table("n", "0", "parity", "neither")})
+			f.add(message{headers: table("n", "0", "parity", "neither", "tenant", "acme")})
 		}
 
 		got := f.poll(feed)
-		names := regexp.MustCompile(`<[^>]*>|\s`).ReplaceAllString(got.keys, "")
-		if !strings.HasPrefix(got.total, "13 ") || !strings.Contains(names, "parity13") || strings.Contains(list, "facet") != strings.Contains(names, "neither3") {
-			t.Errorf("%s: got the total %q beside %q, want 13 in both, and 3 of the new value", list, got.total, names)
+		names := strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(got.keys, " ")), " ")
+		if !strings.HasPrefix(got.total, "13 ") || !strings.Contains(names, want) {
+			t.Errorf("%s: got the total %q beside %q, want 13 beside %q", list, got.total, names, want)
 		}
 	}
 }
@@ -196,7 +202,7 @@ func TestAStandingListCountsOnlyAfterAChange(t *testing.T) {
 			if total := rest(); !strings.Contains(total, "400</strong>") || strings.Contains(total, "as of") {
 				t.Errorf("after the arrivals: got %q, want 400 without an age", total)
 			}
-			c.expectShare(start, 2*liveShare) // it has rested for half of that time
+			c.expectShare(start, liveShare)
 		})
 	}
 }
