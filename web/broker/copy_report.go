@@ -43,7 +43,8 @@ type copyReport struct {
 	remedy     string // a sentence on how to copy what is LeftOut without a page
 	notes      []string
 	dropped    uint64
-	whileEmpty string // a note that the first message disproves
+	lostAt     time.Time // as tracker.copyLostAt; only boundCopy sets it
+	whileEmpty string    // a note that the first message disproves
 	// tracedSince is as in source.AllTraffic, but takes no account of dropped messages.
 	tracedSince time.Time
 	untraced    string // as source.AllTraffic.Unseen
@@ -160,7 +161,10 @@ func (t *tracker) boundCopy() copyReport {
 	if t.copy == nil || !t.s.State.Ready() {
 		return copyReport{}
 	}
-	return *t.copy
+
+	r := *t.copy
+	r.lostAt = t.copyLostAt
+	return r
 }
 
 // describe adds the report to a status. lostAt is when the copy's queue was last seen at its length limit, or

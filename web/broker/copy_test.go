@@ -139,6 +139,53 @@ func TestNodeCompatCopyCountsWhatItsLimitDropped(t *testing.T) {
 	c.ready(t, "q", 100)
 }
 
+func TestNodeCopyBlamesNoExchangeForWhatItDropped(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.exchange(t, "events", "fanout", nil, "q", "")
+	c.worker(t, "q", 10)
+	cfg := c.queueCopy("q")
+	cfg.CopyMaxLength = 10
+	cfg.Prefetch = 1
+	var link *proxy
+	link, cfg.URL = via(t, cfg.URL)
+	r, _ := checked(t, cfg, "")
+
+	link.freeze()
+	c.publish(t, "events", "", 0, 100)
+	link.thaw()
+
+	var droppedAt time.Time
+	r.untilStatus(t, "the statistics have had time to count the drop", func(s source.Status) bool {
+		it := s.Situation(source.Rights{})
+		said := strings.Join(slices.Concat(s.Notes, it.Why, []string{it.Line}), " ")
+		if s.Bypass() != nil || strings.Contains(said, "missed") || strings.Contains(said, "trace_on") {
+			t.Fatalf("the drop is blamed on something else: %s", said)
+		}
+		if droppedAt.IsZero() && strings.Contains(strings.Join(it.Warnings, " "), fmt.Sprintf("dropped at least %d messages", 100-s.Stored)) {
+			droppedAt = time.Now()
+		}
+		return !droppedAt.IsZero() && time.Since(droppedAt) > 15*time.Second
+	})
+}
+
+func TestWhatACopyDroppedHasNotPassedItBy(t *testing.T) {
+	now := time.Now()
+	for name, c := range map[string]struct {
+		report copyReport
+		want   uint64
+	}{
+		"no drop":             {copyReport{}, 90},
+		"all were dropped":    {copyReport{dropped: 90, lostAt: now.Add(-time.Hour)}, 0},
+		"some were dropped":   {copyReport{dropped: 60, lostAt: now.Add(-time.Hour)}, 30},
+		"still being counted": {copyReport{dropped: 60, lostAt: now}, 0},
+	} {
+		if got := c.report.passedBy(90, now); got != c.want {
+			t.Errorf("%s: got %d of 90 missed messages, want %d", name, got, c.want)
+		}
+	}
+}
+
 // unaskedCopy runs the preflight check of the copy that the default would make.
 func unaskedCopy(t *testing.T, cfg Config) string {
 	t.Helper()

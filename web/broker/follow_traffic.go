@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
@@ -13,8 +14,9 @@ import (
 func (f *follower) describeTraffic(s *source.Status, private source.Status, v reading.View) {
 	bound := f.arrivals.status.boundCopy()
 	s.Following.CopyQuestion = bound.question
+	passedBy := bound.passedBy(unsigned(v.Missed), f.c.now())
 	if s.Copying != nil {
-		s.Copying.Missed = unsigned(v.Missed)
+		s.Copying.Missed = passedBy
 		if v.Unverified == "" && s.Copying.Tracing { // traces have shown what those bindings route
 			s.Copying.Skipped = 0
 		}
@@ -23,12 +25,26 @@ func (f *follower) describeTraffic(s *source.Status, private source.Status, v re
 		return
 	}
 
-	if v.Bypassed {
+	onlyDropped := !bound.lostAt.IsZero() && passedBy == 0 && bound.Bindings > 0 // the copy's own note says so
+	bypassed := v.Bypassed && !onlyDropped
+	if bypassed {
 		s.Following.Bypass = &source.Bypass{Rate: v.Statistics.Rate, Reason: bypassReason(bound, private, v)}
 	}
-	if v.Bypassed || (v.Worker && !v.Traced) {
+	if bypassed || (v.Worker && !v.Traced && !onlyDropped) {
 		s.Following.Tracing = f.tracingOffer(s, bound, v)
 	}
+}
+
+// dropLag is how long the count of dropped messages can stay behind that of the missed ones.
+const dropLag = 30 * time.Second
+
+// passedBy returns how many of the missed messages never reached the temporary queue, at least. Those that it has
+// dropped did reach it, and tracing would only send it more.
+func (r *copyReport) passedBy(missed uint64, now time.Time) uint64 {
+	if now.Sub(r.lostAt) < dropLag {
+		return 0
+	}
+	return excess(missed, r.dropped)
 }
 
 // bypassReason says in whole sentences why the temporary queue does not get a worker's messages.
