@@ -222,6 +222,7 @@ if ($("#rows")) {
   import("./columns.js");
   import("./exports.js");
   import("./facets.js");
+  import("./left.js");
   import("./newtab.js");
   import("./standing.js");
   import("./title.js");

@@ -1,6 +1,7 @@
 // Automatic columns: they are chosen again as the first messages arrive or when later ones look alike, and stay when the user adds one.
 import { cutArrived, tellsMoreApart, twinArrived } from "./alike.js";
 import { $, $$, on } from "./dom.js";
+import { dropsRows } from "./left.js";
 import { fetchForList, isUpdating } from "./listevents.js";
 import { perList } from "./liststate.js";
 import { restart } from "./live.js";
@@ -55,6 +56,7 @@ async function chooseAgain(widens) {
   const { text } = await fetchForList(url, { signal: AbortSignal.timeout(fetchTimeout) });
   const page = new DOMParser().parseFromString(text, "text/html");
   if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) throw new Error("not the same list");
+  if (dropsRows(page)) throw new Error("rows have left the queue, and stay in the list");
 
   const changed = widens || table().hasAttribute("data-provisional") ? layout(page) !== layout(document) : tellsMoreApart(page);
   if (changed && (inUse() || !restart(() => replaceTable(page)))) return;

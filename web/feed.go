@@ -314,7 +314,8 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		return st, err
 	}
 	st.Sources = buf.String()
-	req.View = v // that of a live feed has no messages
+	req.View = v   // that of a live feed has no messages
+	hideLeft(&req) // the first messages may have left since the feed began
 	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != "" || req.Find != "" || listsBody(&req)
 	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows

@@ -1,12 +1,44 @@
 package web
 
 import (
+	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
+
+// serveLeft tells an open list which of its rows have left their queue since they were rendered.
+func (s *Server) serveLeft(w http.ResponseWriter, r *http.Request) error {
+	req, err := s.params.Parse(r)
+	if err != nil {
+		return err
+	}
+
+	left := []string{}
+	for row := range strings.SplitSeq(r.URL.Query().Get("rows"), ",") {
+		key, ok := address.ParseKey(row)
+		if !ok {
+			return params.Invalid("rows", "The parameter rows is not a list of message numbers.")
+		}
+
+		m, err := req.View.Get(sources.Key{Source: key.Source, Seq: key.Seq})
+		if err == nil && m.Left() {
+			left = append(left, row)
+		}
+	}
+
+	var mark strings.Builder
+	if err := kit.LeftMark().Render(r.Context(), &mark); err != nil {
+		return err
+	}
+	return api.Write(w, map[string]any{"rows": left, "mark": mark.String()})
+}
 
 // withoutLeft narrows a filter to the messages that are still in their queue, unless the request asks for others too.
 func withoutLeft(req *params.Request, f *query.Filter) (_ *query.Filter, narrowed bool) {

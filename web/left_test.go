@@ -1,6 +1,7 @@
 package web
 
 import (
+	"net/http"
 	"net/url"
 	"strings"
 	"testing"
@@ -59,4 +60,29 @@ func TestBreakdownCountsAsTheListDoes(t *testing.T) {
 			t.Errorf("the Breakdown of %s has %q, want %s", list, got, want)
 		}
 	}
+}
+
+func TestAnOpenListLearnsWhichRowsHaveLeft(t *testing.T) {
+	var left uint64
+	f := newFixture(t, func(c *Config, _ *archive.Config) {
+		c.Sources[0].Status = func() source.Status { return source.Status{Mode: source.Peek, State: source.Consuming, Left: left} }
+	})
+	f.addParities(20)
+	req, err := f.params.Parse(requestFor(t, "/live"))
+	noError(t, err)
+	page := f.parts.open(f.Server, req, "a", feedState{})
+	defer f.parts.close(page)
+
+	left = 8
+	f.archive.MarkLeft(func(seq uint64) bool { return seq <= left })
+
+	status, err := f.liveStatus(t.Context(), page)
+	noError(t, err)
+	if !strings.Contains(status.Total, "12</strong>") || !strings.Contains(status.HTML, `data-left="8"`) {
+		t.Errorf("a feed from before they left has the total %q, want 12, and 8 in the status %s", status.Total, status.HTML)
+	}
+
+	f.get("/left?rows=9,8,1,500").want(http.StatusOK).wantText(`"rows":["8","1"]`, "It has left the queue")
+	f.get("/left?rows=9").wantText(`"rows":[]`)
+	f.get("/left?rows=x").want(http.StatusBadRequest)
 }

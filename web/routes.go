@@ -157,6 +157,7 @@ func (s *Server) routes() []route {
 			get:     s.serveHelp, work: 1 << 20},
 		{path: address.PathFollow, role: viewer, scoped: true, get: s.serveFollow, work: 8 << 20, long: true},
 		{path: address.PathSummary, role: viewer, scoped: true, get: s.serveSummary, work: 1 << 20, long: true},
+		{path: address.PathLeft, role: viewer, scoped: true, get: s.serveLeft, work: 64 << 10},
 		{path: address.PathHeartbeat, role: viewer, scoped: true, get: s.serveHeartbeat},
 		{path: address.PathTracing, role: viewer, postRole: operator, scoped: true,
 			get: s.serveTracingNotice, post: s.serveTracingSwitch, work: 64 << 10},

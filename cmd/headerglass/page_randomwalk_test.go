@@ -39,7 +39,8 @@ func TestRandomWalkFindsNoContradiction(t *testing.T) {
 	walkThroughDemos(t, *walkSeed, *walkSeeds)
 }
 
-// In a queue that stands still, the total and the rows must also be exactly those of a fresh load.
+// In a queue without arrivals, the total and the rows must also be exactly those of a fresh load. Only rows whose
+// messages another client has taken stay, and are marked.
 func TestNodeRandomWalkEqualsAFreshLoad(t *testing.T) {
 	testtier.Journey(t)
 	walkThroughStillQueue(t, *walkSeed, *walkSeeds)
@@ -70,13 +71,14 @@ func walkThroughDemos(t *testing.T, first, seeds uint64) {
 }
 
 func walkThroughStillQueue(t *testing.T, first, seeds uint64) {
-	_, args := startFailedOrders(t)
+	a, args := startFailedOrders(t)
+	queue := &takenQueue{actingOn: a, waiting: failedOrders}
 	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint("still queue ", seed), func(t *testing.T) {
-			x := startRestartable(t, args...)
-			awaitRead(t, x.site, failedOrders)
+			x := startRestartable(t, append(args, "--accept", "shared-queue")...)
+			awaitRead(t, x.site, queue.waiting)
 			w := newWalk(t, x, seed)
-			w.standsStill = true
+			w.queue = queue
 			if seed%3 != 0 {
 				w.resize(wideWindow)
 			}
@@ -98,8 +100,8 @@ type randomWalk struct {
 	random   *rand.Rand
 	taken    []string
 
-	standsStill bool // no message arrives or leaves
-	wasOurs     bool // the last step has ended on a page of the explorer
+	queue   *takenQueue // nil: messages arrive
+	wasOurs bool        // the last step has ended on a page of the explorer
 }
 
 func newWalk(t *testing.T, x *restartable, seed uint64) *randomWalk {
@@ -119,7 +121,7 @@ func newWalk(t *testing.T, x *restartable, seed uint64) *randomWalk {
 	return w
 }
 
-// run takes so many steps, with an outage in the middle of every forty.
+// run takes so many steps, with an outage in the middle of every forty. In a queue without arrivals, messages leave instead.
 func (w *randomWalk) run(steps int) {
 	const (
 		period       = 40
@@ -131,7 +133,9 @@ func (w *randomWalk) run(steps int) {
 	for i := 0; i < steps; {
 		var did string
 		switch {
-		case w.standsStill: // after a restart, its messages would arrive again
+		case w.queue != nil && (i%period == outageBegins || i%period == 0):
+			did = w.takeMessages()
+		case w.queue != nil: // after a restart, its messages would arrive again
 			did = w.anySteps()
 		case i%period == outageBegins:
 			did = w.stopExplorer()
@@ -149,6 +153,19 @@ func (w *randomWalk) run(steps int) {
 		w.taken[len(w.taken)-1] += " → " + strings.TrimPrefix(awaited[string](w.t, w.ctx, "the URL", "location.href"), w.site)
 		i++
 	}
+}
+
+// takeMessages has another client take some messages from anywhere in the queue. No row may go with them.
+func (w *randomWalk) takeMessages() string {
+	const oneIn = 15
+	before := eval[string](w.t, w.ctx, rowKeys)
+
+	taken := w.queue.takeSome(w.t, w.explorer.site, func(int) bool { return w.random.IntN(oneIn) == 0 })
+	w.awaitAgreement()
+	if after := eval[string](w.t, w.ctx, rowKeys); after != before {
+		w.t.Fatalf("after messages have left, the rows are %s, want %s", after, before)
+	}
+	return fmt.Sprintf("another client takes %d messages", taken)
 }
 
 func (w *randomWalk) isUp() bool { return w.explorer.end != nil }
@@ -204,7 +221,7 @@ func (w *randomWalk) changeList() string {
 	selector := pickOne(w.random, []string{
 		"#names .check", "#names .check", "#names .check", "#names [data-is] > .has", "#names .not", "#names .clear", rangeField,
 		"#names [aria-expanded=false]", "#names [aria-expanded]", ".rows thead a[href*='sort=']", ".pager a",
-		"#rows [data-seq] .time", "#rows .pick", "#close", "#q-clear", "#sidebar-toggle",
+		"#rows [data-seq] .time", "#rows .pick", "#close", "#q-clear", "#sidebar-toggle", "#with-left",
 	})
 
 	// The pager and most names are out of sight.
@@ -321,7 +338,7 @@ func (w *randomWalk) typeInBox() string {
 
 func (w *randomWalk) awaitAgreement() {
 	w.t.Helper()
-	w.awaitNoContradiction(fmt.Sprint("walk-", w.seed), w.isUp(), w.standsStill)
+	w.awaitNoContradiction(fmt.Sprint("walk-", w.seed), w.isUp(), w.queue != nil)
 
 	// Only the browser's own buttons can lead to its error page. While the explorer is up, that is a contradiction already.
 	isOurs := w.isUp() || eval[bool](w.t, w.ctx, `!!document.querySelector(".brand")`)

@@ -29,6 +29,7 @@ const (
 	PathTracing      = "/tracing"
 	PathHeartbeat    = "/heartbeat"
 	PathSummary      = "/summary"
+	PathLeft         = "/left"
 	PathExportBodies = "/cut-bodies"
 	PathOnward       = "/onward"
 	PathExport       = "/export." // and the extension of a format

@@ -1,6 +1,6 @@
 // Returns how the box, the URL, the list and the opened message contradict each other, or "" if they agree.
 // While the explorer is up, the page is also compared with the one that its URL gives.
-// If no message arrives or leaves, that includes the total and every row.
+// If no message arrives, that includes the total and every row, apart from those that are marked as having left the queue.
 async (explorerIsUp, standsStill) => {
   const $ = (selector, page = document) => page.querySelector(selector);
   const $$ = (selector, page = document) => [...page.querySelectorAll(selector)];
@@ -91,8 +91,30 @@ async (explorerIsUp, standsStill) => {
       same("the ticks", (page) => ticks(page).map((line) => line.dataset.is).sort().join()) ||
       (standsStill && (
         same("the open names", (page) => $$("#names .open", page).map((line) => line.dataset.name).sort().join()) ||
-        same("the total", (page) => $("#total", page)?.textContent.replace(/\s+/g, " ").trim()) ||
-        same("the rows", (page) => $$("#rows [data-seq]", page).map((row) => row.dataset.seq).join())));
+        same("the total", (page) => totalOf(page)) ||
+        same("the offer of those that left", (page) => $("#with-left", page)?.textContent) ||
+        withItsRows(fresh)));
+  }
+
+  function totalOf(page) {
+    const total = $("#total", page)?.cloneNode(true);
+    if (total) $("#rows-left", total)?.remove();
+    return total?.textContent.replace(/\s+/g, " ").trim();
+  }
+
+  // A fresh page leaves out the rows that have left, unless it is asked for them, and fills up with further ones.
+  function withItsRows(fresh) {
+    const keys = (selector, page) => $$(selector, page).map((row) => row.dataset.seq);
+    const left = keys("#rows tr.left");
+    const dropped = $("#with-left", fresh)?.textContent.startsWith("Include") ? left : [];
+    const kept = keys("#rows [data-seq]").filter((key) => !dropped.includes(key));
+    const all = keys("#rows [data-seq]", fresh);
+    const start = dropped.length ? Math.max(all.indexOf(kept[0]), 0) : 0;
+
+    return differ("the rows", kept.join(), all.slice(start, dropped.length ? start + kept.length : undefined).join()) ||
+      differ("the rows that are marked wrongly", left.filter((key) => rowOf(key, fresh)?.matches(":not(.left)")).join(), "") ||
+      differ("the rows that lack their mark", keys("#rows tr.left", fresh).filter((key) => !left.includes(key)).join(), "") ||
+      differ("the number of rows that have left", parseInt($("#rows-left")?.textContent ?? "0"), left.length);
   }
 
   async function withItsURL() {

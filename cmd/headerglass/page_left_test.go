@@ -1,0 +1,86 @@
+package main
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"testing"
+
+	"github.com/headerglass/headerglass/web/eventually"
+)
+
+const rowKeys = `[...document.querySelectorAll("#rows [data-seq]")].map((row) => row.dataset.seq).join()`
+
+// takenQueue is the queue dlq of startFailedOrders, from which another client takes messages.
+type takenQueue struct {
+	*actingOn
+	waiting int
+}
+
+// takeSome acknowledges the chosen messages and requeues the others. It returns once the explorer has read the queue again.
+func (q *takenQueue) takeSome(t *testing.T, site string, chosen func(position int) bool) (taken int) {
+	t.Helper()
+	q.untilWaiting(t, "dlq", q.waiting)
+	tags := make([]uint64, q.waiting)
+	for i := range tags {
+		eventual(t, "a message is free", func() bool { // the explorer may be reading
+			d, ok, err := q.ch.Get("dlq", false)
+			noError(t, err)
+			tags[i] = d.DeliveryTag
+			return ok
+		})
+	}
+
+	for i, tag := range tags {
+		if chosen(i) {
+			noError(t, q.ch.Ack(tag, false))
+			taken++
+		}
+	}
+	noError(t, q.ch.Nack(0, true, true))
+	q.waiting -= taken
+
+	// Another user presses Refresh, so that the page under test is not loaded again.
+	refresh := regexp.MustCompile(`name="token" value="([^"]+)"><input type="hidden" name="do" value="more"`)
+	eventually.Equal(t, hangTimeout, "the messages in the queue", func() int {
+		if form := refresh.FindSubmatch(get(t, site+"/?view=list", http.StatusOK)); form != nil {
+			postForm(t, site+"/queues", url.Values{"token": {string(form[1])}, "do": {"more"}})
+		}
+		return getJSON[struct{ Count int }](t, site+"/api/count?q=%24left%3Dfalse").Count
+	}, q.waiting)
+	return taken
+}
+
+func TestNodeRowsThatHaveLeftStayAndAreCounted(t *testing.T) {
+	a, args := startFailedOrders(t)
+	site, end := startPicking(t, append(args, "--accept", "shared-queue")...)
+	defer end()
+	awaitRead(t, site, failedOrders)
+	queue := &takenQueue{actingOn: a, waiting: failedOrders}
+
+	user := visit(t, site)
+	user.open("/?q=" + url.QueryEscape("i < 20"))
+	user.awaitRows(20)
+	user.runScript("window.isFirstPage = true")
+	before := eval[string](t, user.ctx, rowKeys)
+
+	const total = `document.querySelector("#total").textContent.replace(/\s+/g, " ").trim()`
+	const marked = `[...document.querySelectorAll("#rows tr.left:has([data-left-mark])")].map((row) => row.dataset.seq).join()`
+
+	queue.takeSome(t, site, func(position int) bool { return position < 8 && position%2 == 0 })
+	user.awaitTrue("the total counts them apart", total+` === "16 of 360 messages 4 rows here have left the queue"`)
+	user.awaitTrue("the rows are marked", marked+` === "7,5,3,1"`)
+	user.reads("#with-left", "Include those that left")
+	user.awaitTrue("exports leave them out", `document.querySelector(".files li a").href.includes("and=%24left")`)
+	user.audit("rows-left")
+
+	queue.takeSome(t, site, func(position int) bool { return position == 0 })
+	user.awaitTrue("the total follows", total+` === "15 of 360 messages 5 rows here have left the queue"`)
+	user.awaitTrue("no row has gone", `window.isFirstPage && `+rowKeys+` === "`+before+`"`)
+
+	user.click("Include those that left")
+	user.awaitTrue("the total includes them", total+` === "20 of 360 messages 5 rows here have left the queue"`)
+	user.click("Hide those that left")
+	user.awaitRows(15)
+	user.awaitTrue("the total is its rows", total+` === "15 of 360 messages"`)
+}
