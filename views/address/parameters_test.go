@@ -70,7 +70,8 @@ func TestStatesFollowTheTable(t *testing.T) {
 
 // The scripts name no parameter that is not in the table.
 func TestScriptsNameParameters(t *testing.T) {
-	known := map[string]bool{"contains": true, "format": true, "id": true} // of /api/complete, of a feed, and of a copy's result
+	// These are of /api/complete, of a feed, of a copy's result, and of /left.
+	known := map[string]bool{"contains": true, "format": true, "id": true, "rows": true}
 	for _, p := range Parameters() {
 		known[p.Name] = true
 	}

@@ -3,7 +3,7 @@ package broker
 import (
 	"fmt"
 	"net/http"
-	"slices"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -47,7 +47,7 @@ func TestNodeCompatQueuesAreListed(t *testing.T) {
 		for i := range got.List {
 			got.List[i].State, got.List[i].In = "", 0 // as they happen to be
 		}
-		return slices.Equal(got.List, want)
+		return reflect.DeepEqual(got.List, want)
 	})
 	if got.VHost != c.vhost || got.Total != 3 || got.Matching != 3 {
 		t.Errorf("%+v", got)
@@ -59,7 +59,7 @@ func TestNodeCompatQueuesAreListed(t *testing.T) {
 	until(t, "one queue is reported like in the list", func() bool { // its statistics are cached apart
 		one, err := l.Queue(t.Context(), "orders.dlq")
 		one.State, one.HoldsDeadLetters = "", true // only a list tells that
-		return err == nil && one == want[2]
+		return err == nil && reflect.DeepEqual(one, want[2])
 	})
 	if _, err := l.Queue(t.Context(), "orders.d"); err == nil || !strings.Contains(err.Error(), `does not know queue "orders.d"`) {
 		t.Error(err)
