@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
@@ -40,12 +41,10 @@ func (q *takenQueue) takeSome(t *testing.T, site string, chosen func(position in
 	noError(t, q.ch.Nack(0, true, true))
 	q.waiting -= taken
 
-	// Another user presses Refresh, so that the page under test is not loaded again.
-	refresh := regexp.MustCompile(`name="token" value="([^"]+)"><input type="hidden" name="do" value="more"`)
+	// The explorer would read again by itself after half a minute. Another user asks for that now.
+	token := regexp.MustCompile(`name="token" value="([^"]+)"`).FindSubmatch(get(t, site+"/?view=list", http.StatusOK))[1]
 	eventually.Equal(t, hangTimeout, "the messages in the queue", func() int {
-		if form := refresh.FindSubmatch(get(t, site+"/?view=list", http.StatusOK)); form != nil {
-			postForm(t, site+"/queues", url.Values{"token": {string(form[1])}, "do": {"more"}})
-		}
+		postForm(t, site+"/queues", url.Values{"token": {string(token)}, "do": {string(source.ReadBacklog)}})
 		return getJSON[struct{ Count int }](t, site+"/api/count?q=%24left%3Dfalse").Count
 	}, q.waiting)
 	return taken
@@ -54,7 +53,7 @@ func (q *takenQueue) takeSome(t *testing.T, site string, chosen func(position in
 func TestNodeRowsThatHaveLeftStayAndAreCounted(t *testing.T) {
 	a, args := startFailedOrders(t)
 	site, end := startPicking(t, append(args, "--accept", "shared-queue")...)
-	defer end()
+	t.Cleanup(end)
 	awaitRead(t, site, failedOrders)
 	queue := &takenQueue{actingOn: a, waiting: failedOrders}
 

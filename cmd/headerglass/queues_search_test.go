@@ -211,7 +211,8 @@ func TestNodeSearchNamesAQueueThatHasChangedSinceItsRead(t *testing.T) {
 	awaitSearch(`3 rows () ""`)
 
 	a.untilWaiting(t, "invoices", each)
-	a.take("invoices", 1, false)
+	_, _, err := a.ch.Get("invoices", true)
+	noError(t, err)
 	awaitSearch(`3 rows (changed since it was read) "stale"`)
 	a.put("", "invoices", each, each+1)
 	a.untilWaiting(t, "invoices", each)
