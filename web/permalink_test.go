@@ -1,8 +1,6 @@
 package web
 
 import (
-	"fmt"
-	"hash/crc32"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -196,77 +194,20 @@ func TestABareNumberMeansTheMessageThatHasIt(t *testing.T) {
 	later.get("/m/x?" + stamp).want(http.StatusNotFound)
 }
 
-func checksumLink(t *testing.T, stored *archive.Archive, seq uint64) string {
-	t.Helper()
-	m, err := stored.Snapshot().Get(seq)
-	noError(t, err)
-
-	sum := crc32.New(crc32.MakeTable(crc32.Castagnoli))
-	sum.Write(m.Header().Payload())
-	sum.Write(m.Body())
-	return fmt.Sprintf("?f=%08x", sum.Sum32())
-}
-
-func TestALinkOfAnEarlierReleaseOpensItsMessage(t *testing.T) {
+// Releases before c38b438 named a message by a CRC-32C.
+func TestALinkWithAChecksumHasEnded(t *testing.T) {
 	f := newFixture(t)
 	f.fill(2)
-	f.add(message{headers: table("tenant", "acme"), body: []byte("the one")})
-	f.add(message{key: "eu", body: []byte("twice")})
-	f.add(message{key: "us", body: []byte("twice")})
-
-	for link, want := range map[string]string{
-		"/m/3" + checksumLink(t, f.archive, 3): "3",
-		"/m/2" + checksumLink(t, f.archive, 3): "3",
-		"/m/9" + checksumLink(t, f.archive, 3): "3",
-		"/m/3?f=0000abcd":                      "status 410",
-		"/m/9?f=0000abcd":                      "status 410",
-		"/m/1" + checksumLink(t, f.archive, 4): "status 409", // it does not cover the routing key
-	} {
-		if got := f.reaches(link); got != want {
-			t.Errorf("%s reaches %s, want %s", link, got, want)
-		}
-	}
-
-	s := newSeveral(t, 4)
-	checksum := checksumLink(t, s.archives[1], 2)
-	if got := s.reaches("/s/payments.dlq/m/1" + checksum); got != "/s/payments.dlq/m/2" {
-		t.Errorf("got %s, want the second message of payments.dlq", got)
-	}
-	s.get("/s/orders/m/1" + checksum).want(http.StatusGone) // each source by itself
-}
-
-func TestALinkOfAnEarlierReleaseOutlastsARedelivery(t *testing.T) {
-	delivery := func(count int64, tenant string) message {
-		if count == 0 && tenant == "" {
-			return message{body: []byte("b")}
-		}
-		return message{body: []byte("b"), headers: encode.Table(func(e *encode.Encoder) {
-			if tenant != "" {
-				e.Str("tenant", tenant)
-			}
-			if count > 0 {
-				e.Int64("x-delivery-count", count)
-			}
-		})}
-	}
-
-	later := explorerRun(t, 2, []message{delivery(3, "acme"), delivery(3, ""), delivery(3, "other")})
-	for _, count := range []int64{0, 1, 2} {
-		for tenant, want := range map[string]string{"acme": "1", "": "2", "gone": "status 410"} {
-			link := "/m/3" + checksumLink(t, explorerRun(t, 1, []message{delivery(count, tenant)}).archive, 1)
-			if got := later.reaches(link); got != want {
-				t.Errorf("the link to %q with the count %d reaches %s, want %s", tenant, count, got, want)
-			}
-		}
-	}
+	f.get("/m/1?f=0a1b2c3d", "Accept", "text/html").want(http.StatusBadRequest).wantText("This link has ended")
 }
 
 func TestPermalinkKeepsItsList(t *testing.T) {
 	f := newFixture(t)
 	f.add(message{headers: table("tenant", "acme")})
 
-	f.get("/m/7"+checksumLink(t, f.archive, 1)+"&before=8&q=tenant&tab=body").wantHeader("Location", f.permalink(1)+"&q=tenant&tab=body")
-	f.get("/m/7?q=tenant&f=0000abcd", "Accept", "text/html").want(http.StatusGone).wantText(`class="button" href="/?q=tenant"`)
+	_, stamp, _ := strings.Cut(f.permalink(1), "?")
+	f.get("/m/7?"+stamp+"&before=8&q=tenant&tab=body").wantHeader("Location", f.permalink(1)+"&q=tenant&tab=body")
+	f.get("/m/7?q=tenant&f=aaaaaaaaaa", "Accept", "text/html").want(http.StatusGone).wantText(`class="button" href="/?q=tenant"`)
 }
 
 func TestPermalinkWaitsForTheBacklog(t *testing.T) {
@@ -274,7 +215,7 @@ func TestPermalinkWaitsForTheBacklog(t *testing.T) {
 		c.Sources[0].Status = func() source.Status { return source.Status{State: source.Connecting} }
 	})
 
-	for _, link := range []string{"/m/7", "/m/7?f=0000abcd"} {
+	for _, link := range []string{"/m/7", "/m/7?f=aaaaaaaaaa"} {
 		f.get(link, "Accept", "text/html").want(http.StatusNotFound).wantText("still being read", "data-reload")
 	}
 }

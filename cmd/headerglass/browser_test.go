@@ -260,7 +260,7 @@ func TestDemoInBrowser(t *testing.T) {
 		t.Errorf("opening one message decoded %d", n)
 	}
 	until(t, ctx, "the address means this message", `/[?&]f=[a-z2-7]{10,}(&|$)/.test(location.search)`)
-	get(t, site+"/m/"+seqs[0]+"?f=00000000", http.StatusGone)
+	get(t, site+"/m/"+seqs[0]+"?f=aaaaaaaaaa", http.StatusGone)
 	if shown := eval[string](t, ctx, `document.querySelector("#inspector .headers").textContent`); !strings.Contains(
 		shown,
 		"x-death",

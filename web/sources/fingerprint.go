@@ -116,7 +116,7 @@ func agree(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPref
 func IsFingerprint(text string) bool {
 	rest := len(text) - envelopeLength
 	wellSized := rest >= 0 && rest%bodyPartLength == 0 && rest <= maxBodyParts*bodyPartLength
-	return isChecksum(text) || (wellSized && strings.Trim(text, fingerprintAlphabet) == "")
+	return wellSized && strings.Trim(text, fingerprintAlphabet) == ""
 }
 
 // hidesParts reports whether m is stored without some of its bytes.

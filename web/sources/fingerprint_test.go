@@ -80,14 +80,3 @@ func TestFingerprintOfAHugeTableTakesLittleMemory(t *testing.T) {
 		}
 	}
 }
-
-func TestRepeatedCountsDoNotMultiplyTheChecksums(t *testing.T) {
-	m := storedWith(t, encode.Table(func(e *encode.Encoder) {
-		for range 1000 {
-			e.Int64(stamps.DeliveryCount, 100)
-		}
-	}))
-	if n := len(checksumsOf(m)); n < 100 || n > 300 {
-		t.Errorf("%d checksums", n)
-	}
-}

@@ -125,12 +125,8 @@ func (v View) ResolveAll(ctx context.Context, refs []Ref) ([]Resolution, error) 
 // stillHasNumber reports whether m, which has the number of ref, is certainly its message.
 func (v View) stillHasNumber(ref Ref, m archive.Message) bool {
 	sameReceipt := ref.Received == m.Received().UnixMilli()
-	switch {
-	case ref.Fingerprint == "":
+	if ref.Fingerprint == "" {
 		return ref.Received == 0 || sameReceipt
-	case isChecksum(ref.Fingerprint):
-		// Only an earlier release writes these, so the number holds only if it has come from a history or a file.
-		return ref.Fingerprint == checksumOf(m) && m.Received().Before(v.set.created)
 	}
 
 	fingerprint := fingerprintOf(m)

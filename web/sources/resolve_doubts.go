@@ -15,7 +15,7 @@ func (ref Ref) MayBeAnother(m archive.Message) bool {
 		return false
 	}
 
-	coversLess := !isChecksum(ref.Fingerprint) && len(ref.Fingerprint) < len(fingerprintOf(m))
+	coversLess := len(ref.Fingerprint) < len(fingerprintOf(m))
 	return hidesParts(m) || m.BodySize() > coveredBodyBytes || coversLess
 }
 

@@ -20,11 +20,10 @@ const (
 type refScan struct {
 	*fingerprinter
 	wanted []wantedRef
-	// byStart has the matches of each fingerprint under its first part, and those of a checksum under that.
+	// byStart has the matches of each fingerprint under its first part.
 	byStart map[string][]*refMatches
 	// taken has the messages that a reference has got.
-	taken        map[uint64]bool
-	hasChecksums bool
+	taken map[uint64]bool
 	// unsettled counts the fingerprints for which the rest of the scan may still matter.
 	unsettled int
 }
@@ -53,7 +52,6 @@ func newRefScan() *refScan {
 
 func (s *refScan) want(ref Ref, result *Resolution) {
 	start := ref.Fingerprint[:min(len(ref.Fingerprint), envelopeLength)]
-	s.hasChecksums = s.hasChecksums || isChecksum(start)
 
 	at := slices.IndexFunc(s.byStart[start], func(m *refMatches) bool { return m.fingerprint == ref.Fingerprint })
 	if at < 0 {
@@ -101,18 +99,13 @@ func (s *refScan) compare(m archive.Message, queueStamps bool) {
 
 	envelope := s.envelope(m)
 	candidates := s.byStart[envelope]
-	if s.hasChecksums {
-		for _, sum := range checksumsOf(m) {
-			candidates = append(slices.Clip(candidates), s.byStart[sum]...)
-		}
-	}
 	if len(candidates) == 0 {
 		return
 	}
 
 	fingerprint := envelope + bodyParts(m)
 	for _, matches := range candidates {
-		if matches.isSettled() || !(isChecksum(matches.fingerprint) || agree(matches.fingerprint, fingerprint)) {
+		if matches.isSettled() || !agree(matches.fingerprint, fingerprint) {
 			continue
 		}
 		matches.add(m, fingerprint, queueStamps)
@@ -139,7 +132,7 @@ func (r *refMatches) add(m archive.Message, fingerprint string, queueStamps bool
 	}
 }
 
-// areIdentical reports whether two messages with the same fingerprint or checksum are known to be twins. In a queue that
+// areIdentical reports whether two messages with the same fingerprint are known to be twins. In a queue that
 // stamps no header, one of that name came with the message, and tells it from others.
 func areIdentical(a, b archive.Message, queueStamps bool) bool {
 	sameRoute := bytes.Equal(a.Exchange(), b.Exchange()) && bytes.Equal(a.RoutingKey(), b.RoutingKey())

@@ -109,8 +109,6 @@ type Set struct {
 	all   *query.Filter // matches every message
 	names names         // of all sources together
 
-	created time.Time
-
 	// explaining lets one request explain at a time, since each has a sample in memory.
 	explaining chan struct{}
 	insights   *lru.Cache[[sha256.Size]byte, []Insight] // the latest results of Explain
@@ -146,7 +144,7 @@ func New(cfg Config) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Set{Config: cfg, all: all, names: newNames(cfg.Now), created: time.Now()}
+	s := &Set{Config: cfg, all: all, names: newNames(cfg.Now)}
 	s.members.Store(&[]*member{})
 	s.explaining = make(chan struct{}, 1)
 	s.insights = newCache[[sha256.Size]byte, []Insight](mostCachedInsights)

@@ -29,7 +29,8 @@ func MessageRef(r *http.Request) (sources.Ref, error) {
 
 	key, ok := address.Key{Source: chi.URLParam(r, "source"), Seq: seq}.WithStamp(r.URL.Query())
 	if !ok || !isValid(key) {
-		return sources.Ref{}, Invalid(address.Fingerprint, "The fingerprint in this link is truncated or changed.")
+		return sources.Ref{}, Invalid(address.Fingerprint,
+			"This link has ended: its fingerprint is truncated, changed, or from a release before c38b438. Search for its message instead.")
 	}
 	return sources.Ref(key), nil
 }
