@@ -207,7 +207,7 @@ func (l *placedLink) renameSources() bool {
 		}
 	}
 
-	filter := address.RenameSources(l.values.Get("q"), names)
+	filter := query.RenameSources(l.values.Get("q"), names)
 	if filter == l.values.Get("q") {
 		return false
 	}

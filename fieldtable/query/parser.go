@@ -41,6 +41,8 @@ type parser struct {
 	saved    bool
 	// spans is set while ReadChoices parses.
 	spans *[]sourceSpan
+	// sourceTests is set while RenameSources parses. Each is what follows $source in a test for equality.
+	sourceTests *[]sourceSpan
 }
 
 func parse(src string) (node, []string, *Error) {
@@ -444,9 +446,13 @@ func (p *parser) property() (node, *Error) {
 	if err != nil {
 		return nil, err
 	}
+	from := p.tok.off
 	n, err := p.asked(c)
 	if err != nil {
 		return nil, err
+	}
+	if p.sourceTests != nil && c.namesSources() {
+		*p.sourceTests = append(*p.sourceTests, sourceSpan{n, from, p.last.end})
 	}
 	if _, bare := c.test.(existence); bare && c.prop.kind == propertyBool {
 		c.test = &comparison{op: "=", to: newLiteral(token{kind: tokWord, text: "true"})}

@@ -2,7 +2,6 @@ package address
 
 import (
 	"net/url"
-	"regexp"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -118,23 +117,4 @@ func ParsePlaces(values url.Values) (places []source.Place, ok bool) {
 		}
 	}
 	return places, true
-}
-
-var (
-	sourceComparison = regexp.MustCompile(`(?i)\$source\s*(=|<>|!=|(NOT\s+)?IN\s*\()\s*'[^']*'(\s*,\s*'[^']*')*`)
-	quotedName       = regexp.MustCompile(`'[^']*'`)
-)
-
-// RenameSources rewrites the names that a filter compares $source with. names has the new one for each old one.
-func RenameSources(filter string, names map[string]string) string {
-	rename := func(quoted string) string {
-		if name, ok := names[strings.Trim(quoted, "'")]; ok {
-			return "'" + name + "'"
-		}
-		return quoted
-	}
-
-	return sourceComparison.ReplaceAllStringFunc(filter, func(comparison string) string {
-		return quotedName.ReplaceAllStringFunc(comparison, rename)
-	})
 }
