@@ -15,6 +15,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/webdriver"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -133,8 +134,8 @@ func (j *engineJourney) publish(messages ...ordinaryMessage) {
 
 	publisher, err := broker.NewPublisher(broker.Config{URL: j.broker.url, Exchange: "shop"}, 0)
 	noError(j.t, err)
-	noError(j.t, publisher.Publish(j.t.Context(), slices.Values(all), func(outcome broker.Outcome) {
-		if outcome.Fate != broker.Confirmed {
+	noError(j.t, publisher.Publish(j.t.Context(), slices.Values(all), func(outcome routereport.Outcome) {
+		if outcome.Fate != routereport.Confirmed {
 			j.t.Errorf("got %+v, want a confirm", outcome)
 		}
 	}))

@@ -24,6 +24,7 @@ import (
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/supervisor"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
@@ -419,26 +420,26 @@ func ask(std stdio) error {
 func publishAll(ctx context.Context, std stdio, target *publishTarget) (left leftOver, err error) {
 	parcels := target.parcels
 	done := newProgress(unscrubbed(std.err), len(parcels), "publishing")
-	var unconfirmed []broker.Outcome
-	fates := map[broker.Fate]int{}
+	var unconfirmed []routereport.Outcome
+	fates := map[routereport.Fate]int{}
 	for from, next := 0, 0; from < len(parcels); from = next {
 		next = len(parcels)
-		var told []broker.Outcome
-		attempt := slices.Repeat([]broker.Fate{broker.Unsent}, len(parcels)-from)
-		err = target.send(ctx, from, done, func(o broker.Outcome) {
+		var told []routereport.Outcome
+		attempt := slices.Repeat([]routereport.Fate{routereport.Unsent}, len(parcels)-from)
+		err = target.send(ctx, from, done, func(o routereport.Outcome) {
 			attempt[o.Index] = o.Fate
 			o.Index += from
 			switch o.Fate {
-			case broker.Confirmed:
+			case routereport.Confirmed:
 				fates[o.Fate]++
 				done.add()
-			case broker.Unsent:
+			case routereport.Unsent:
 			default:
 				told = append(told, o)
 			}
 		})
 		left = leftOverOf(attempt, from, target.fitting)
-		if i := slices.IndexFunc(told, func(o broker.Outcome) bool { return o.Fatal }); i >= 0 {
+		if i := slices.IndexFunc(told, func(o routereport.Outcome) bool { return o.Fatal }); i >= 0 {
 			next, err = told[i].Index+1, nil // the error is printed with the message
 			left = leftOver{from: len(parcels)}
 		}
@@ -451,24 +452,24 @@ func publishAll(ctx context.Context, std stdio, target *publishTarget) (left lef
 		}
 	}
 	done.end()
-	slices.SortFunc(unconfirmed, func(a, b broker.Outcome) int { return a.Index - b.Index })
+	slices.SortFunc(unconfirmed, func(a, b routereport.Outcome) int { return a.Index - b.Index })
 	for _, o := range unconfirmed {
 		fmt.Fprintf(std.out, "%s: %s: %s\n", o.Fate, parcels[o.Index], o.Reason)
 	}
-	if unsent := len(parcels) - len(unconfirmed) - fates[broker.Confirmed]; unsent > 0 {
+	if unsent := len(parcels) - len(unconfirmed) - fates[routereport.Confirmed]; unsent > 0 {
 		fmt.Fprintf(std.out, "not sent: %s\n", plural.Of(unsent, "message"))
 	}
-	if n := fates[broker.Unverified]; n > 0 && len(parcels) > 1 {
+	if n := fates[routereport.Unverified]; n > 0 && len(parcels) > 1 {
 		fmt.Fprintf(std.out, "%s unverified\n", plural.Of(n, "message"))
 	}
-	if len(parcels) > 1 || fates[broker.Confirmed] > 0 { // otherwise its outcome has been said
-		fmt.Fprintf(std.out, "%s confirmed\n", plural.Of(fates[broker.Confirmed], "message"))
+	if len(parcels) > 1 || fates[routereport.Confirmed] > 0 { // otherwise its outcome has been said
+		fmt.Fprintf(std.out, "%s confirmed\n", plural.Of(fates[routereport.Confirmed], "message"))
 	}
 	if err != nil {
 		return left, err
 	}
 	// The broker has an unverified message, so a script that tried again would double it.
-	if fates[broker.Confirmed]+fates[broker.Unverified] < len(parcels) {
+	if fates[routereport.Confirmed]+fates[routereport.Unverified] < len(parcels) {
 		return left, exitCode(exitFailed)
 	}
 	return left, nil

@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/broker"
 )
 
 // leftOver is the end of a run's messages that has to be sent again.
@@ -18,15 +18,15 @@ type leftOver struct {
 }
 
 // leftOverOf takes the fates of the messages from the index first on. Only fitting of all messages had room.
-func leftOverOf(fates []broker.Fate, first, fitting int) leftOver {
+func leftOverOf(fates []routereport.Fate, first, fitting int) leftOver {
 	end := first + len(fates)
 	left := leftOver{from: min(max(fitting, first), end)}
-	if i := slices.IndexFunc(fates, func(f broker.Fate) bool { return f == broker.Unknown || f == broker.Unsent }); i >= 0 {
+	if i := slices.IndexFunc(fates, func(f routereport.Fate) bool { return f == routereport.Unanswered || f == routereport.Unsent }); i >= 0 {
 		left.from = min(left.from, first+i)
 	}
 
 	for _, fate := range fates[left.from-first:] {
-		if fate == broker.Unknown || fate == broker.Confirmed || fate == broker.Unverified {
+		if fate == routereport.Unanswered || fate == routereport.Confirmed || fate == routereport.Unverified {
 			left.doubtful++
 		}
 	}

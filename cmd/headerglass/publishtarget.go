@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 )
@@ -28,7 +29,7 @@ type publishTarget struct {
 	// savedFromIt is set if the files record the queue as the source of a message.
 	savedFromIt, mayHoldMessages bool
 	// send publishes the messages from an index on. Outcomes count from that index.
-	send func(ctx context.Context, from int, bar *progress, tell func(broker.Outcome)) error
+	send func(ctx context.Context, from int, bar *progress, tell func(routereport.Outcome)) error
 }
 
 func (t *publishTarget) mayDouble() bool { return t.savedFromIt && t.mayHoldMessages }
@@ -42,11 +43,11 @@ func (c *publishCmd) exchangeTarget(publisher *broker.Publisher, all []parcel) *
 		fitting: len(parcels),
 		notes:   recordedNamesOf(parcels).exchangeNotes(),
 		caveats: func(index int) []string { return publisher.Caveats(parcels[index].Publication) },
-		send: func(ctx context.Context, from int, bar *progress, tell func(broker.Outcome)) error {
+		send: func(ctx context.Context, from int, bar *progress, tell func(routereport.Outcome)) error {
 			var ended atomic.Bool // the rest need not be listed as unsent one by one
 			publisher.Blocked = bar.sayBlocked
-			return publisher.Publish(ctx, publications(parcels[from:], &ended), func(o broker.Outcome) {
-				if o.Fate == broker.Unsent {
+			return publisher.Publish(ctx, publications(parcels[from:], &ended), func(o routereport.Outcome) {
+				if o.Fate == routereport.Unsent {
 					ended.Store(true)
 				}
 				tell(o)
@@ -145,11 +146,9 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 			}
 			return publisher.Caveats(sent)
 		},
-		send: func(ctx context.Context, from int, bar *progress, tell func(broker.Outcome)) error {
+		send: func(ctx context.Context, from int, bar *progress, tell func(routereport.Outcome)) error {
 			how := action.Route{Rate: c.Rate, InFlight: inFlight, Blocked: bar.sayBlocked}
-			return plan.Send(ctx, from, how, bar.say, func(o action.Outcome) {
-				tell(broker.Outcome{Index: o.Index, Fate: publishFate(o), Reason: o.Reason, Fatal: o.Fatal})
-			})
+			return plan.Send(ctx, from, how, bar.say, tell)
 		},
 	}, nil
 }
@@ -182,20 +181,6 @@ func (c *publishCmd) revise(ctx context.Context, b action.Broker, t *publishTarg
 	t.notes = append(t.notes, lines...)
 	t.remarks = append(t.remarks, remarks...)
 	return nil
-}
-
-func publishFate(o action.Outcome) broker.Fate {
-	switch {
-	case o.Returned:
-		return broker.Returned
-	case o.Fate == action.Confirmed:
-		return broker.Confirmed
-	case o.Fate == action.Refused:
-		return broker.Refused
-	case o.Fate == action.Unsent:
-		return broker.Unsent
-	}
-	return broker.Unknown
 }
 
 // part applies --skip and --count.

@@ -1,5 +1,5 @@
-// Package routereport is the explained route of one message. The routing model writes it, and the page and the API
-// show it. Its sentences have names between backticks, and no other backtick.
+// Package routereport is the explained route of one message, and the fate of one that is sent. The routing model
+// writes the route, and the page and the API show it. Its sentences have names between backticks, and no other backtick.
 package routereport
 
 // Verdict says whether a binding matches, or a queue is reached.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
 )
@@ -120,21 +121,9 @@ type Row struct {
 	Absent, Removed        bool
 }
 
-// Outcome is a word of publish.
-type Outcome string
-
-// The outcomes.
-const (
-	Confirmed Outcome = "confirmed"
-	Returned  Outcome = "returned"
-	Refused   Outcome = "refused"
-	Unknown   Outcome = "unknown"
-	NotSent   Outcome = "not sent"
-)
-
 // Result is what became of a copy.
 type Result struct {
-	Outcome Outcome
+	Outcome routereport.Fate
 	At      time.Time
 	Reason  string
 	Remarks []string
@@ -166,7 +155,7 @@ func (p *Page) buttonLabel() string {
 	const longestName = 60
 
 	verb := "Send"
-	if p.Result != nil && p.Result.Target != (Target{}) && p.Result.Outcome != NotSent {
+	if p.Result != nil && p.Result.Target != (Target{}) && p.Result.Outcome != routereport.Unsent {
 		verb = "Send again"
 	}
 	if p.Target.name() == "" {
@@ -213,21 +202,21 @@ func (p *Page) reachText() string {
 func (r *Result) text(zone *time.Location) string {
 	at := kit.ZonedTime(r.At, zone, time.TimeOnly)
 	to := r.Target.name()
-	if !r.Target.ToQueue && len(r.Queues) > 0 && r.Outcome == Confirmed {
+	if !r.Target.ToQueue && len(r.Queues) > 0 && r.Outcome == routereport.Confirmed {
 		to = strings.Join(r.Queues, ", ") + ", through " + to
 	}
 	sent := strings.Join(slices.Concat([]string{"Sent at " + at + " to " + to}, firstOf(r.Changes, mostChanges, "with %s more changes")), ", ")
 
 	switch {
-	case r.Outcome == Confirmed && r.Reason == "":
+	case r.Outcome == routereport.Confirmed && r.Reason == "":
 		return sent + ". The broker confirmed it."
-	case r.Outcome == Confirmed:
+	case r.Outcome == routereport.Confirmed:
 		return sent + ". It is confirmed, but unverified: " + r.Reason + "."
-	case r.Outcome == Returned:
+	case r.Outcome == routereport.Returned:
 		return sent + ". No queue has it: " + r.Reason + "."
-	case r.Outcome == Unknown:
+	case r.Outcome == routereport.Unanswered:
 		return sent + ". It was not confirmed, and may or may not arrive: " + r.Reason + "."
-	case r.Outcome == Refused:
+	case r.Outcome == routereport.Refused:
 		return "The copy was refused at " + at + ": " + r.Reason + "."
 	}
 	return "Nothing was sent at " + at + ": " + r.Reason + "."

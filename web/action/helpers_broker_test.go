@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/ackproof"
 	"github.com/headerglass/headerglass/web/internal/routing"
@@ -118,11 +119,11 @@ func (b *fakeBroker) Sync() error {
 	return nil
 }
 
-func (b *fakeBroker) Send(_ context.Context, _ Route, messages iter.Seq[Message], tell func(Outcome)) error {
+func (b *fakeBroker) Send(_ context.Context, _ Route, messages iter.Seq[Message], tell func(routereport.Outcome)) error {
 	i := 0
 	for m := range messages {
 		b.sent = append(b.sent, string(m.Body))
-		tell(Outcome{Index: i, Fate: Confirmed})
+		tell(routereport.Outcome{Index: i, Fate: routereport.Confirmed})
 		i++
 	}
 	return nil
@@ -152,7 +153,7 @@ func (b *deadLetters) Hold(ctx context.Context, _ string, w Writer, use func(con
 	return use(ctx, b)
 }
 
-func (b *deadLetters) Send(ctx context.Context, r Route, messages iter.Seq[Message], tell func(Outcome)) error {
+func (b *deadLetters) Send(ctx context.Context, r Route, messages iter.Seq[Message], tell func(routereport.Outcome)) error {
 	if b.refuses || r.Queue == "secret.refusing" {
 		return fmt.Errorf("%w: exchange headerglass.to.%s is refused for queue '%[2]s'", ErrNoRoute, r.Queue)
 	}

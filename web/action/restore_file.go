@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -195,7 +196,7 @@ func (p *PutBack) Header(index int) []byte {
 // Send publishes the messages from an index on, in order. Outcomes count from that index, and those that cannot go
 // are Refused. A message without an outcome was not sent. Of how, it takes Rate, InFlight and Blocked. remark is told
 // of a route that differs from the plan, and of the queue's count afterwards.
-func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(string), tell func(Outcome)) (err error) {
+func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(string), tell func(routereport.Outcome)) (err error) {
 	rest := p.messages[from:]
 	t := &transfer{c: p.courier, target: p.target}
 	t.items = nil
@@ -206,7 +207,7 @@ func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(str
 	}
 
 	for err == nil && t.halt == "" && len(t.items) > 0 {
-		err = p.sendLeg(ctx, t, how, func(o Outcome) {
+		err = p.sendLeg(ctx, t, how, func(o routereport.Outcome) {
 			o.Index = t.leg[o.Index].N - from
 			tell(o)
 		})
@@ -229,7 +230,7 @@ func (p *PutBack) Send(ctx context.Context, from int, how Route, remark func(str
 
 	for i := range rest {
 		if reason := rest[i].refusal(); reason != "" {
-			tell(Outcome{Index: i, Fate: Refused, Reason: reason})
+			tell(routereport.Outcome{Index: i, Fate: routereport.Refused, Reason: reason})
 		}
 	}
 	return err
@@ -243,7 +244,7 @@ func (p *PutBack) passOnRemarks(remark func(string)) {
 }
 
 // sendLeg sets t.halt if the gauge stops it.
-func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func(Outcome)) error {
+func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func(routereport.Outcome)) error {
 	var route Route
 	t.leg, route = t.nextLeg()
 	route.Rate = how.Rate
@@ -251,7 +252,7 @@ func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func
 	route.Blocked = how.Blocked
 
 	var ended atomic.Bool
-	fates := make(chan Fate, len(t.leg))
+	fates := make(chan routereport.Fate, len(t.leg))
 	inFlight := 0
 	awaitAll := func() (goesOn bool) {
 		p.awaitConfirms(ctx, fates, inFlight)
@@ -282,8 +283,8 @@ func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func
 				return
 			}
 		}
-	}, func(o Outcome) {
-		if o.Fate == Unsent || o.Fate == Unknown || o.Fatal {
+	}, func(o routereport.Outcome) {
+		if o.Fate == routereport.Unsent || o.Fate == routereport.Unanswered || o.Fatal {
 			ended.Store(true)
 		}
 		tell(o)
@@ -295,11 +296,11 @@ func (p *PutBack) sendLeg(ctx context.Context, t *transfer, how Route, tell func
 }
 
 // awaitConfirms waits for so many outcomes, and tells the gauge of those that are confirms.
-func (p *PutBack) awaitConfirms(ctx context.Context, fates <-chan Fate, n int) {
+func (p *PutBack) awaitConfirms(ctx context.Context, fates <-chan routereport.Fate, n int) {
 	for range n {
 		select {
 		case fate := <-fates:
-			if fate == Confirmed {
+			if fate == routereport.Confirmed {
 				p.gauge.confirmed++
 			}
 		case <-ctx.Done():

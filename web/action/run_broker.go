@@ -7,6 +7,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/ackproof"
@@ -37,7 +38,7 @@ type Broker interface {
 	Hold(ctx context.Context, queue string, w Writer, use func(context.Context, Held) error) error
 	// Send publishes messages as mandatory, and tells the outcome of each that it took. Calls of tell do not
 	// overlap. The error is why the connection ended early.
-	Send(ctx context.Context, route Route, messages iter.Seq[Message], tell func(Outcome)) error
+	Send(ctx context.Context, route Route, messages iter.Seq[Message], tell func(routereport.Outcome)) error
 
 	Target(ctx context.Context, queue string) (Target, error)
 	// Depth asks the queue itself, never statistics. It is cheap enough to be called between messages.
@@ -187,31 +188,6 @@ type Message struct {
 	RoutingKey, Header, Body []byte
 	// More promises that the next message, or the end, follows without waiting for an outcome.
 	More bool
-}
-
-// Fate is what became of a Message.
-type Fate uint8
-
-// The fates. The zero value is the one that removes nothing and claims nothing.
-const (
-	Unknown   Fate = iota // sent, and the connection ended before the broker's answer
-	Confirmed             // without a return
-	Refused               // returned or nacked
-	Unsent
-)
-
-// Outcome tells the fate of one Message.
-type Outcome struct {
-	Index  int // from 0
-	Fate   Fate
-	Reason string
-	// Fatal says that the broker closed the connection because of one message, so that another Send can
-	// go on with the rest.
-	Fatal bool
-	// ByTarget says that the message was nacked or returned, so that the next one would be, too.
-	ByTarget bool
-	// Returned says that a Refused message was routed to no queue.
-	Returned bool
 }
 
 var (

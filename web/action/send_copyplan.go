@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/framework"
@@ -22,7 +23,7 @@ type Sender interface {
 	// Caveats are what publish says of a message. Each continues "a message".
 	Caveats(Message) []string
 	// Publish sends to an exchange as publish does. A confirm with a Reason may not be for the routing key's queue.
-	Publish(ctx context.Context, exchange string, m Message, blocked func(reason string)) (Outcome, error)
+	Publish(ctx context.Context, exchange string, m Message, blocked func(reason string)) (routereport.Outcome, error)
 }
 
 // Resend is the plan to send one copy, with the checks of publish.
@@ -175,7 +176,7 @@ func (r *Resend) ReachesNothing() bool {
 
 // Send publishes the copy of a plan without a Refusal. The caller has the consent to its Risk. A broker that blocks
 // publishing ends the wait for the confirm.
-func (r *Resend) Send(ctx context.Context) (o Outcome, remarks []string) {
+func (r *Resend) Send(ctx context.Context) (o routereport.Outcome, remarks []string) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -191,17 +192,19 @@ func (r *Resend) Send(ctx context.Context) (o Outcome, remarks []string) {
 	if r.putBack == nil {
 		o, err = r.sender.Publish(ctx, r.to.Exchange, r.message, blocked)
 	} else {
-		o.Fate = Unsent
+		o.Fate = routereport.Unsent
 		remark := func(text string) { remarks = append(remarks, text) }
-		err = r.putBack.Send(ctx, 0, Route{InFlight: 1, Blocked: blocked}, remark, func(told Outcome) { o = told })
+		err = r.putBack.Send(ctx, 0, Route{InFlight: 1, Blocked: blocked}, remark, func(told routereport.Outcome) { o = told })
 	}
 
 	switch reason := alarm.Load(); {
-	case reason != nil && slices.Contains([]Fate{Unknown, Unsent}, o.Fate):
+	case o.Fate == routereport.Unverified: // its reason says so
+		o.Fate = routereport.Confirmed
+	case reason != nil && slices.Contains([]routereport.Fate{routereport.Unanswered, routereport.Unsent}, o.Fate):
 		o.Reason = "the broker blocks publishing (" + *reason + ")"
-	case o.Fate != Confirmed && o.Reason == "" && err != nil:
+	case o.Fate != routereport.Confirmed && o.Reason == "" && err != nil:
 		o.Reason = err.Error()
-	case o.Fate == Confirmed && o.Reason == "" && r.ReachesNothing():
+	case o.Fate == routereport.Confirmed && o.Reason == "" && r.ReachesNothing():
 		o.Reason = "no application's queue is known to have got it: the broker also confirms what only a copy of headerglass receives"
 	}
 	return o, remarks

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
@@ -25,7 +26,7 @@ type transfer struct {
 	leg   []*item // those of the current connection
 	later []*item // those of later rounds
 
-	outcomes chan Outcome
+	outcomes chan routereport.Outcome
 	// refused is set as soon as the target refuses a message, so that nothing more is sent until that is settled.
 	refused  atomic.Bool
 	inFlight int
@@ -46,7 +47,7 @@ type transfer struct {
 }
 
 func newTransfer(c *courier, to *target) *transfer {
-	t := &transfer{c: c, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
+	t := &transfer{c: c, target: to, outcomes: make(chan routereport.Outcome, maxInFlight), window: 1}
 	t.gauge = newGauge(c, to)
 	t.gauge.whileWaiting = t.settle
 	t.later, t.items = t.items, nil
@@ -198,7 +199,7 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 				return
 			}
 		}
-	}, func(o Outcome) {
+	}, func(o routereport.Outcome) {
 		if o.ByTarget {
 			t.refused.Store(true)
 		}
@@ -293,7 +294,7 @@ func (t *transfer) fitsOneBatch() bool {
 // collectNext waits for the outcomes of half of the messages in flight, since settling costs nearly the same for few
 // as for many. The broker works on the other half meanwhile.
 func (t *transfer) collectNext(ctx context.Context, until <-chan time.Time) {
-	var outcomes []Outcome
+	var outcomes []routereport.Outcome
 	for waiting := true; waiting && len(outcomes) <= (t.inFlight-1)/2; {
 		select {
 		case o := <-t.outcomes:
@@ -308,7 +309,7 @@ func (t *transfer) collectNext(ctx context.Context, until <-chan time.Time) {
 }
 
 // collect notes these outcomes, and all others that have arrived.
-func (t *transfer) collect(outcomes ...Outcome) {
+func (t *transfer) collect(outcomes ...routereport.Outcome) {
 	t.gauge.early = Depth{}
 	for len(t.outcomes) > 0 {
 		outcomes = append(outcomes, <-t.outcomes)
@@ -316,9 +317,9 @@ func (t *transfer) collect(outcomes ...Outcome) {
 	for _, o := range outcomes {
 		t.inFlight--
 		t.retry = t.retry || o.Fatal
-		t.broken = t.broken || o.Fatal || o.Fate == Unsent || o.Fate == Unknown
+		t.broken = t.broken || o.Fatal || o.Fate == routereport.Unsent || o.Fate == routereport.Unanswered
 		it := t.leg[o.Index]
-		if o.Fate != Unsent {
+		if o.Fate != routereport.Unsent {
 			t.note(it, o)
 			t.unsettled = append(t.unsettled, it)
 		}
@@ -339,10 +340,10 @@ func (t *transfer) settle() {
 	}
 }
 
-func (t *transfer) note(it *item, o Outcome) {
+func (t *transfer) note(it *item, o routereport.Outcome) {
 	c := t.c
 	switch o.Fate {
-	case Confirmed:
+	case routereport.Confirmed:
 		it.state = journal.Done
 		if c.Verb == Restore {
 			it.state = journal.Restored
@@ -355,7 +356,7 @@ func (t *transfer) note(it *item, o Outcome) {
 			t.window = maxInFlight
 		}
 		t.gauge.confirmed++
-	case Unknown:
+	case routereport.Unanswered:
 		it.state, c.outcome.Unconfirmed = journal.Unconfirmed, append(c.outcome.Unconfirmed, it.name)
 		if o.Fatal {
 			c.outcome.Failed.Add(it.name, o.Reason)

@@ -8,6 +8,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
@@ -75,10 +76,10 @@ func TestNodeCompatRouterWaitsForAChannel(t *testing.T) {
 		"permission": {want: "", left: 3, request: func(ctx context.Context, r *Router) (any, error) {
 			return r.MissingPermission(ctx, route)
 		}},
-		"send": {want: action.Confirmed, left: 4, request: func(ctx context.Context, r *Router) (fate any, err error) {
+		"send": {want: routereport.Confirmed, left: 4, request: func(ctx context.Context, r *Router) (fate any, err error) {
 			emptyBasicHeader := []byte{1: 60, 13: 0}
 			messages := slices.Values([]action.Message{{RoutingKey: []byte("q"), Header: emptyBasicHeader}})
-			err = r.Send(ctx, route, messages, func(o action.Outcome) { fate = o.Fate })
+			err = r.Send(ctx, route, messages, func(o routereport.Outcome) { fate = o.Fate })
 			return fate, err
 		}},
 		"hold": {want: uint64(3), left: 3, request: func(ctx context.Context, r *Router) (count any, err error) {

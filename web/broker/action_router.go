@@ -14,6 +14,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
@@ -160,7 +161,7 @@ func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
 }
 
 // Send implements action.Broker.
-func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) error {
+func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(routereport.Outcome)) error {
 	cfg := r.cfg
 	cfg.Exchange = exchangeOf(route)
 	p, err := NewPublisher(cfg, route.Rate)
@@ -184,7 +185,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	p.accepted.exchanges = r.publishing.exchanges
 	err = p.publishOn(ctx, r.publishing, func(yield func(Publication) bool) {
 		messages(func(m action.Message) bool { return yield(Publication(m)) })
-	}, func(o Outcome) { tell(actionOutcome(o)) })
+	}, tell)
 	if err = r.publishing.blameAlarm(p, err); err != nil || ctx.Err() != nil {
 		r.publishing.close(p.closeTimeout)
 		r.publishing = nil
@@ -195,31 +196,14 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	return nil
 }
 
-func actionOutcome(o Outcome) action.Outcome {
-	fate := action.Unknown
-	switch o.Fate {
-	case Confirmed, Unverified:
-		fate = action.Confirmed
-	case Returned, Refused:
-		fate = action.Refused
-	case Unsent:
-		fate = action.Unsent
-	}
-
-	return action.Outcome{
-		Index: o.Index, Fate: fate, Reason: o.Reason, Fatal: o.Fatal, ByTarget: o.Fate == Returned || o.Reason == nackReason,
-		Returned: o.Fate == Returned,
-	}
-}
-
 // Caveats implements action.Sender.
 func (r *Router) Caveats(m action.Message) []string {
 	return (&Publisher{dialer: r.dialer, caveats: caveats()}).Caveats(Publication(m))
 }
 
 // Publish implements action.Sender.
-func (r *Router) Publish(ctx context.Context, exchange string, m action.Message, blocked func(reason string)) (action.Outcome, error) {
-	outcome := action.Outcome{Fate: action.Unsent}
+func (r *Router) Publish(ctx context.Context, exchange string, m action.Message, blocked func(reason string)) (routereport.Outcome, error) {
+	outcome := routereport.Outcome{Fate: routereport.Unsent}
 	cfg := r.cfg
 	cfg.Exchange = exchange
 	p, err := NewPublisher(cfg, 0)
@@ -228,7 +212,7 @@ func (r *Router) Publish(ctx context.Context, exchange string, m action.Message,
 	}
 
 	p.Blocked = blocked
-	err = p.Publish(ctx, slices.Values([]Publication{Publication(m)}), func(o Outcome) { outcome = actionOutcome(o) })
+	err = p.Publish(ctx, slices.Values([]Publication{Publication(m)}), func(o routereport.Outcome) { outcome = o })
 	return outcome, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/web/action"
 )
 
@@ -14,19 +15,19 @@ func TestNodeCompatRouterSendsThroughSeveralExchanges(t *testing.T) {
 	const n = 90
 	for name, tc := range map[string]struct {
 		third string
-		fates func(index int) action.Fate
+		fates func(index int) routereport.Fate
 		err   string
 		left  int
 		more  bool
 	}{
-		"one leads nowhere": {third: "amq.direct", left: 60, fates: func(index int) action.Fate {
-			return []action.Fate{action.Confirmed, action.Confirmed, action.Refused}[index%3]
+		"one leads nowhere": {third: "amq.direct", left: 60, fates: func(index int) routereport.Fate {
+			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Refused}[index%3]
 		}},
-		"in shared writes": {third: "amq.direct", left: 60, more: true, fates: func(index int) action.Fate {
-			return []action.Fate{action.Confirmed, action.Confirmed, action.Refused}[index%3]
+		"in shared writes": {third: "amq.direct", left: 60, more: true, fates: func(index int) routereport.Fate {
+			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Refused}[index%3]
 		}},
-		"one is missing": {third: "gone", err: `exchange "gone"`, left: 2, fates: func(index int) action.Fate {
-			return []action.Fate{action.Confirmed, action.Confirmed, action.Unknown, action.Unsent}[min(index, 3)]
+		"one is missing": {third: "gone", err: `exchange "gone"`, left: 2, fates: func(index int) routereport.Fate {
+			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Unanswered, routereport.Unsent}[min(index, 3)]
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -43,7 +44,7 @@ func TestNodeCompatRouterSendsThroughSeveralExchanges(t *testing.T) {
 			m := action.Message{RoutingKey: []byte("q"), Header: []byte{1: 60, 12: 0x10, 14: 2}} // persistent, so confirms come late
 			m.More = tc.more
 			told := 0
-			err = router.Send(t.Context(), route, slices.Values(slices.Repeat([]action.Message{m}, n)), func(o action.Outcome) {
+			err = router.Send(t.Context(), route, slices.Values(slices.Repeat([]action.Message{m}, n)), func(o routereport.Outcome) {
 				told++
 				if want := tc.fates(o.Index); o.Fate != want {
 					t.Errorf("got %+v, want fate %d", o, want)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -71,7 +72,7 @@ func TestNodePublisherAmongDeadAddresses(t *testing.T) {
 	outcomes, err := published(t, Config{
 		URL: strings.Replace(through, live, deadAddress(t)+","+live, 1),
 	}, to("q", nil, "one"))
-	if err != nil || len(outcomes) != 1 || outcomes[0].Fate != Confirmed {
+	if err != nil || len(outcomes) != 1 || outcomes[0].Fate != routereport.Confirmed {
 		t.Errorf("%v, %v", outcomes, err)
 	}
 	c.ready(t, "q", 1)

@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
@@ -183,9 +184,9 @@ func blamedExchange(err error) string {
 // checkTarget returns the outcome that a confirm of m will stand for, or a Refused one if m must
 // not be sent. A message counts as routed if a key in CC or BCC finds a queue, so the broker
 // confirms it although its own routing key finds none.
-func (p *Publisher) checkTarget(c *publishConnection, m Publication) Outcome {
+func (p *Publisher) checkTarget(c *publishConnection, m Publication) routereport.Outcome {
 	if p.routed {
-		return Outcome{Fate: Confirmed}
+		return routereport.Outcome{Fate: routereport.Confirmed}
 	}
 	_, cc := headerOf(m, "CC")
 	_, bcc := headerOf(m, "BCC")
@@ -193,13 +194,13 @@ func (p *Publisher) checkTarget(c *publishConnection, m Publication) Outcome {
 	const because = "the broker confirmed it, but a key in its CC or BCC header may be all that matched: "
 	switch {
 	case p.exchange == "" && strings.HasPrefix(queue, directReplyTo+"."):
-		return Outcome{Fate: Unverified, Reason: "the broker confirms a direct reply even if its requester is gone"}
+		return routereport.Outcome{Fate: routereport.Unverified, Reason: "the broker confirms a direct reply even if its requester is gone"}
 	case !cc && !bcc:
-		return Outcome{Fate: Confirmed}
+		return routereport.Outcome{Fate: routereport.Confirmed}
 	case p.exchange != "":
-		return Outcome{Fate: Unverified, Reason: because + "the exchange's bindings cannot be read over AMQP"}
+		return routereport.Outcome{Fate: routereport.Unverified, Reason: because + "the exchange's bindings cannot be read over AMQP"}
 	}
-	missing := Outcome{Fate: Refused, Reason: fmt.Sprintf(
+	missing := routereport.Outcome{Fate: routereport.Refused, Reason: fmt.Sprintf(
 		"queue %q does not exist; the message was not sent, since only its CC or BCC queues would get it", queue)}
 	if queue == "" { // to queue.declare that is the channel's last queue
 		return missing
@@ -211,9 +212,9 @@ func (p *Publisher) checkTarget(c *publishConnection, m Publication) Outcome {
 	reply, _ := errors.AsType[*amqp.Error](err)
 	switch {
 	case err == nil, reply != nil && reply.Code == amqp.ResourceLocked:
-		return Outcome{Fate: Confirmed}
+		return routereport.Outcome{Fate: routereport.Confirmed}
 	case reply != nil && reply.Code == amqp.NotFound:
 		return missing
 	}
-	return Outcome{Fate: Unverified, Reason: because + "the queue cannot be checked: " + p.dialer.Mask(err.Error())}
+	return routereport.Outcome{Fate: routereport.Unverified, Reason: because + "the queue cannot be checked: " + p.dialer.Mask(err.Error())}
 }

@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 )
 
 func copiedTo(header, key string) []byte {
@@ -105,9 +106,9 @@ func TestNodePublish_Permissions(t *testing.T) {
 		many = append(many, to(fmt.Sprint("open.", i), nil, "x"))
 	}
 	outcomes, _ = published(t, cfg, slices.Concat(many, []Publication{to("closed", nil, "x")}, open)...)
-	last := slices.IndexFunc(outcomes, func(o Outcome) bool { return o.Fatal })
-	if last < len(many) || outcomes[len(many)].Fate == Confirmed ||
-		slices.ContainsFunc(outcomes[last+1:], func(o Outcome) bool { return o.Fate != Unsent }) {
+	last := slices.IndexFunc(outcomes, func(o routereport.Outcome) bool { return o.Fatal })
+	if last < len(many) || outcomes[len(many)].Fate == routereport.Confirmed ||
+		slices.ContainsFunc(outcomes[last+1:], func(o routereport.Outcome) bool { return o.Fate != routereport.Unsent }) {
 		t.Errorf("%s, and the caller goes on after %d", fates(outcomes[maxAcceptedKeys:]), last)
 	}
 

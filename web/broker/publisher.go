@@ -16,6 +16,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
@@ -47,48 +48,6 @@ type Publication struct {
 	More bool
 }
 
-// Fate is what became of a Publication.
-type Fate uint8
-
-// The fates of a Publication.
-const (
-	Confirmed  Fate = iota + 1 // its routing key led to a queue, and the broker has it there
-	Returned                   // mandatory, and the broker could route it to no queue
-	Refused                    // the broker said no, or it cannot be sent
-	Unknown                    // sent, and the connection ended before the broker's word on it
-	Unsent                     // the connection ended before it was sent
-	Unverified                 // the broker confirmed it, but perhaps not for the target of its routing key
-)
-
-func (f Fate) String() string {
-	switch f {
-	case Confirmed:
-		return "confirmed"
-	case Returned:
-		return "returned"
-	case Refused:
-		return "refused"
-	case Unknown:
-		return "unknown"
-	case Unsent:
-		return "not sent"
-	case Unverified:
-		return "unverified"
-	}
-	return "none"
-}
-
-// Outcome tells the fate of one Publication.
-type Outcome struct {
-	Index  int // of the Publication, from 0
-	Fate   Fate
-	Reason string // in words; empty for Confirmed
-	// Fatal says that the broker closed the channel or connection because of one message, and that
-	// those after this one can be published by another call. If the fate is Refused, it was this
-	// message; if it is Unknown, this was the last of several in flight.
-	Fatal bool
-}
-
 // Publisher puts messages on one exchange, as they are: no client library encodes a header table.
 type Publisher struct {
 	dialer       *dial.Dialer
@@ -112,7 +71,7 @@ type Publisher struct {
 	waiting  map[uint64]*sent // by publishing sequence number: sent, and not settled
 	settled  *sync.Cond       // something was settled, or the connection ended
 	ended    *Error           // why nothing more comes
-	outcomes func(Outcome)
+	outcomes func(routereport.Outcome)
 	accepted accepted
 }
 
@@ -121,8 +80,8 @@ type sent struct {
 	index    int
 	exchange string
 	Publication
-	returned string  // why the broker returned it; empty: it did not
-	ifAcked  Outcome // what a confirm without a return means
+	returned string              // why the broker returned it; empty: it did not
+	ifAcked  routereport.Outcome // what a confirm without a return means
 }
 
 // NewPublisher checks cfg, of which it takes the connection's settings and Exchange, where an empty
@@ -172,7 +131,7 @@ func (p *Publisher) explain(raw *dial.Socket, err error) *Error {
 //
 // RabbitMQ closes the channel or the connection at a message that it rejects. A message that it may
 // reject travels alone, so that it is the one that is named.
-func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication], tell func(Outcome)) error {
+func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication], tell func(routereport.Outcome)) error {
 	c, err := dialPublishing(ctx, p.dialer)
 	if err != nil {
 		return err
@@ -189,7 +148,7 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication],
 }
 
 // publishOn is Publish on an open connection, which must not be used again after an error.
-func (p *Publisher) publishOn(ctx context.Context, c *publishConnection, messages iter.Seq[Publication], tell func(Outcome)) error {
+func (p *Publisher) publishOn(ctx context.Context, c *publishConnection, messages iter.Seq[Publication], tell func(routereport.Outcome)) error {
 	p.outcomes = tell
 	p.ended = nil
 
@@ -248,7 +207,7 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 		index++
 		if why := unsendable(m, frameMax); why != "" {
 			flush()
-			p.tell(Outcome{Index: index, Fate: Refused, Reason: why})
+			p.tell(routereport.Outcome{Index: index, Fate: routereport.Refused, Reason: why})
 			continue
 		}
 		exchange := p.exchange
@@ -265,17 +224,17 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 		}
 		if ctx.Err() != nil || !p.await(room) || !p.pace(ctx, &due) {
 			flush()
-			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
+			p.tell(routereport.Outcome{Index: index, Fate: routereport.Unsent, Reason: p.why()})
 			continue
 		}
 		target := p.checkTarget(t, m)
-		if target.Index = index; target.Fate == Refused {
+		if target.Index = index; target.Fate == routereport.Refused {
 			p.tell(target)
 			continue
 		}
 		t.lastTag++
 		if !p.expect(t.lastTag, &sent{index: index, exchange: exchange, Publication: m, ifAcked: target}) {
-			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
+			p.tell(routereport.Outcome{Index: index, Fate: routereport.Unsent, Reason: p.why()})
 			continue
 		}
 		frames = appendPublish(frames, t.confirmChannel(), exchange, m, frameMax)
@@ -429,22 +388,22 @@ func (p *Publisher) why() string {
 func (p *Publisher) giveUp() {
 	reply, ok := errors.AsType[*amqp.Error](p.ended.Err)
 	rejected := ok && reply.Server && blamesMessage(reply)
-	fate := Unknown
+	fate := routereport.Unanswered
 	switch {
 	case len(p.waiting) == 1 && (rejected || ok && reply.Code == amqp.AccessRefused):
-		fate = Refused
+		fate = routereport.Refused
 	case rejected:
 		p.accepted.distrust = true
 	}
 	for i, tag := range slices.Sorted(maps.Keys(p.waiting)) {
-		p.outcomes(Outcome{
+		p.outcomes(routereport.Outcome{
 			Index: p.waiting[tag].index, Fate: fate, Reason: p.ended.Msg, Fatal: rejected && i == len(p.waiting)-1,
 		})
 	}
 	clear(p.waiting)
 }
 
-func (p *Publisher) tell(o Outcome) {
+func (p *Publisher) tell(o routereport.Outcome) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.outcomes(o)
@@ -472,11 +431,11 @@ func (p *Publisher) onSettled(tag uint64, multiple, accepted bool) {
 		p.accepted.add(s)
 		switch {
 		case s.returned != "":
-			p.outcomes(Outcome{Index: s.index, Fate: Returned, Reason: s.returned})
+			p.outcomes(routereport.Outcome{Index: s.index, Fate: routereport.Returned, Reason: s.returned, ByTarget: true})
 		case accepted:
 			p.outcomes(s.ifAcked)
 		default:
-			p.outcomes(Outcome{Index: s.index, Fate: Refused, Reason: nackReason})
+			p.outcomes(routereport.Outcome{Index: s.index, Fate: routereport.Refused, Reason: nackReason, ByTarget: true})
 		}
 	}
 	p.settled.Broadcast()

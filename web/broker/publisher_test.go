@@ -12,21 +12,22 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // published publishes messages and returns the outcomes, in the order of the messages.
-func published(t *testing.T, cfg Config, messages ...Publication) ([]Outcome, error) {
+func published(t *testing.T, cfg Config, messages ...Publication) ([]routereport.Outcome, error) {
 	t.Helper()
 	p, err := NewPublisher(cfg, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var outcomes []Outcome
-	err = p.Publish(t.Context(), slices.Values(messages), func(o Outcome) { outcomes = append(outcomes, o) })
-	slices.SortFunc(outcomes, func(a, b Outcome) int { return a.Index - b.Index })
+	var outcomes []routereport.Outcome
+	err = p.Publish(t.Context(), slices.Values(messages), func(o routereport.Outcome) { outcomes = append(outcomes, o) })
+	slices.SortFunc(outcomes, func(a, b routereport.Outcome) int { return a.Index - b.Index })
 	for i, o := range outcomes {
 		if o.Index != i || o.Fate == 0 {
 			t.Errorf("outcome %d is %+v", i, o)
@@ -39,7 +40,7 @@ func published(t *testing.T, cfg Config, messages ...Publication) ([]Outcome, er
 }
 
 // fates lists what became of messages.
-func fates(outcomes []Outcome) string {
+func fates(outcomes []routereport.Outcome) string {
 	var b strings.Builder
 	for _, o := range outcomes {
 		fmt.Fprintf(&b, "%s;", o.Fate)
@@ -74,7 +75,7 @@ func TestNodeCompatPublishesByteForByte(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, o := range outcomes {
-		if o.Fate != Confirmed {
+		if o.Fate != routereport.Confirmed {
 			t.Errorf("%.40q: %+v", sent[i].Body, o)
 		}
 	}
@@ -177,7 +178,7 @@ func TestNodePublishToAnExchangeThatIsNotThere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = p.Publish(t.Context(), slices.Values([]Publication{to("q", nil, "")}), func(o Outcome) { t.Errorf("%+v", o) })
+	err = p.Publish(t.Context(), slices.Values([]Publication{to("q", nil, "")}), func(o routereport.Outcome) { t.Errorf("%+v", o) })
 	e, ok := err.(*Error)
 	if !ok || e.Kind != KindNotFound || !strings.Contains(e.Msg, `exchange "missing"`) {
 		t.Errorf("%v", err)
@@ -198,8 +199,8 @@ func TestNodePublishOutlivesTheHeartbeat(t *testing.T) {
 	}
 	confirmed := 0
 	began := time.Now()
-	err = p.Publish(t.Context(), slices.Values(slices.Repeat([]Publication{to("q", nil, "x")}, n)), func(o Outcome) {
-		if o.Fate == Confirmed {
+	err = p.Publish(t.Context(), slices.Values(slices.Repeat([]Publication{to("q", nil, "x")}, n)), func(o routereport.Outcome) {
+		if o.Fate == routereport.Confirmed {
 			confirmed++
 		}
 	})
@@ -221,16 +222,16 @@ func TestNodePublishInterrupted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	counts := map[Fate]int{}
-	err = p.Publish(ctx, slices.Values(slices.Repeat([]Publication{to("q", nil, "x")}, 500)), func(o Outcome) {
-		if counts[o.Fate]++; counts[Confirmed] == 100 {
+	counts := map[routereport.Fate]int{}
+	err = p.Publish(ctx, slices.Values(slices.Repeat([]Publication{to("q", nil, "x")}, 500)), func(o routereport.Outcome) {
+		if counts[o.Fate]++; counts[routereport.Confirmed] == 100 {
 			cancel()
 		}
 	})
-	if err == nil || counts[Confirmed] < 100 || counts[Unsent] == 0 || counts[Confirmed]+counts[Unsent] != 500 {
+	if err == nil || counts[routereport.Confirmed] < 100 || counts[routereport.Unsent] == 0 || counts[routereport.Confirmed]+counts[routereport.Unsent] != 500 {
 		t.Errorf("%v, %v", counts, err)
 	}
-	c.ready(t, "q", counts[Confirmed])
+	c.ready(t, "q", counts[routereport.Confirmed])
 }
 
 // TestNodePublishPassesOverReturnedBodies: what comes back may have a body of any size, and nothing

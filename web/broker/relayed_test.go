@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
 	"github.com/headerglass/headerglass/views/facts"
@@ -71,7 +72,7 @@ func TestNodeCompatRelayed(t *testing.T) {
 		t.Fatal(err)
 	}
 	routed := uint64(len(sent) - 1)
-	if o := outcomes[routed]; o.Fate != Returned {
+	if o := outcomes[routed]; o.Fate != routereport.Returned {
 		t.Errorf("what goes nowhere: %+v", o)
 	}
 	r := run(t, Config{URL: through, Queue: "q", Mode: source.Drain, AcceptLoss: true})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/sendcopy"
 	"github.com/headerglass/headerglass/web/access"
@@ -161,7 +162,7 @@ func send(ctx context.Context, o Original, values url.Values, audit Audit) (Sent
 	result.At = time.Now()
 
 	entry.Step = "end"
-	entry.Outcome = string(result.Outcome)
+	entry.Outcome = result.Outcome.String()
 	_ = audit.Log.Write(entry) // it is logged
 	return Sent{Result: result, Form: withChoices(f.editor.changed, values)}, nil
 }
@@ -186,42 +187,28 @@ func (f *form) audited(e access.Entry) access.Entry {
 
 func (f *form) publish(ctx context.Context) sendcopy.Result {
 	if f.editor.mistake != "" {
-		return sendcopy.Result{Outcome: sendcopy.Refused, Reason: f.editor.mistake}
+		return sendcopy.Result{Outcome: routereport.Refused, Reason: f.editor.mistake}
 	}
 
 	plan, err := action.PlanResend(ctx, f.sender, f.to, f.editor.payload)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return sendcopy.Result{Outcome: sendcopy.NotSent, Reason: "the broker has not answered in time"}
+		return sendcopy.Result{Outcome: routereport.Unsent, Reason: "the broker has not answered in time"}
 	case err != nil:
-		return sendcopy.Result{Outcome: sendcopy.NotSent, Reason: err.Error()}
+		return sendcopy.Result{Outcome: routereport.Unsent, Reason: err.Error()}
 	case plan.Refusal != "":
-		return sendcopy.Result{Outcome: sendcopy.Refused, Reason: plan.Refusal}
+		return sendcopy.Result{Outcome: routereport.Refused, Reason: plan.Refusal}
 	case f.obstacle(plan) != "":
-		return sendcopy.Result{Outcome: sendcopy.NotSent, Reason: f.obstacle(plan)}
+		return sendcopy.Result{Outcome: routereport.Unsent, Reason: f.obstacle(plan)}
 	}
 
 	o, remarks := plan.Send(ctx)
 	result := sendcopy.Result{
-		Outcome: outcomeOf(o), Reason: strings.TrimSuffix(o.Reason, "."), Remarks: remarks,
+		Outcome: o.Fate, Reason: strings.TrimSuffix(o.Reason, "."), Remarks: remarks,
 		Target: sendcopy.Target(f.to), Changes: f.editor.summary,
 	}
 	if len(plan.Possible) == 0 && !plan.Open {
 		result.Queues = plan.Queues
 	}
 	return result
-}
-
-func outcomeOf(o action.Outcome) sendcopy.Outcome {
-	switch {
-	case o.Returned:
-		return sendcopy.Returned
-	case o.Fate == action.Confirmed:
-		return sendcopy.Confirmed
-	case o.Fate == action.Refused:
-		return sendcopy.Refused
-	case o.Fate == action.Unsent:
-		return sendcopy.NotSent
-	}
-	return sendcopy.Unknown
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
@@ -310,23 +311,23 @@ func (c *modelConnection) open() *modelChannel {
 	return ch
 }
 
-func (c *modelConnection) Send(_ context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) (err error) {
+func (c *modelConnection) Send(_ context.Context, route action.Route, messages iter.Seq[action.Message], tell func(routereport.Outcome)) (err error) {
 	if c.lost {
 		return errConnectionLost
 	}
-	o := action.Outcome{Index: -1}
+	o := routereport.Outcome{Index: -1}
 	for m := range messages {
-		o = action.Outcome{Index: o.Index + 1, Fate: action.Confirmed}
+		o = routereport.Outcome{Index: o.Index + 1, Fate: routereport.Confirmed}
 		switch {
 		case err != nil:
-			o.Fate = action.Unsent
+			o.Fate = routereport.Unsent
 		case c.cut:
-			o.Fate, err = action.Unknown, errConnectionLost
+			o.Fate, err = routereport.Unanswered, errConnectionLost
 			if !c.lost && c.random.IntN(2) == 0 {
 				c.enqueue(route.Queue, parseMessage(m.Body))
 			}
 		case !c.enqueue(route.Queue, parseMessage(m.Body)):
-			o.Fate = action.Refused
+			o.Fate = routereport.Refused
 			o.Reason = "basic.nack"
 			o.ByTarget = true
 		}

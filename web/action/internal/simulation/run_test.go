@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/web/action"
 )
 
@@ -84,7 +85,7 @@ type counting struct {
 	p *process
 }
 
-func (c counting) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) error {
+func (c counting) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(routereport.Outcome)) error {
 	return c.connection.Send(ctx, route, func(yield func(action.Message) bool) {
 		messages(func(m action.Message) bool {
 			c.p.operate()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
@@ -159,11 +160,11 @@ func (c wiredConnection) Target(ctx context.Context, queue string) (t action.Tar
 	return t, err
 }
 
-func (c wiredConnection) Send(_ context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) error {
+func (c wiredConnection) Send(_ context.Context, route action.Route, messages iter.Seq[action.Message], tell func(routereport.Outcome)) error {
 	index := 0
 	for m := range messages {
 		c.p.operate()
-		outcome := action.Outcome{Index: index, Fate: action.Unsent}
+		outcome := routereport.Outcome{Index: index, Fate: routereport.Unsent}
 		if !c.p.dead {
 			table, _ := wire.ViewContentHeader(m.Header).HeaderTable()
 			header, _ := fieldtable.View(table, fieldtable.RabbitMQ()).Get("x-headerglass-redrives")
@@ -173,7 +174,7 @@ func (c wiredConnection) Send(_ context.Context, route action.Route, messages it
 			c.b.sent = append(c.b.sent, placed{f, route.Queue})
 			c.b.shop.check(route, index, m)
 			c.b.deliver(route.Queue, f)
-			outcome.Fate = action.Confirmed
+			outcome.Fate = routereport.Confirmed
 		}
 		tell(outcome)
 		index++
