@@ -211,7 +211,7 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 	for index := 0; s.Next(); index++ {
 		v, name := s.Value(), s.Name()
 		b.disputed |= b.contested[v.Tag()]
-		hit := mode.all || mode.named && b.hits(name) && !(mode.top && b.keepsOffset(name, v))
+		hit := mode.all || mode.named && b.hits(name) && !(mode.top && b.keepsOffset(name, v)) && !b.framesTrace(name, mode)
 		payload := Span{b.base + v.End() - len(v.Raw()), b.base + v.End()}
 		if mode.named {
 			mode.field = name

@@ -35,6 +35,18 @@ func (b *blanker) repeatsBelow(name []byte, mode walkMode) repeatMode {
 	return repeatsNothing
 }
 
+// framesTrace reports whether a field of a wrapper is the address of its message, or holds its properties or headers. A
+// pattern such as *key* or * takes those from no other message either.
+func (b *blanker) framesTrace(name []byte, mode walkMode) bool {
+	switch {
+	case !b.traced || b.release != thisRelease:
+		return false
+	case mode.top:
+		return slices.Contains([]string{"exchange_name", "routing_keys", "properties"}, string(name))
+	}
+	return mode.repeats == repeatsProperties && string(name) == "headers"
+}
+
 // isRepeat reports whether a field, or the element with this index, is a copy of a redacted value.
 func (b *blanker) isRepeat(name []byte, v fieldtable.Value, index int, mode walkMode) bool {
 	switch {
