@@ -40,6 +40,7 @@ func appendSoughtFields(sought []*soughtField, names []string) []*soughtField {
 }
 
 func (f *soughtField) add(m archive.Message, d *fieldtable.Dialect) {
+	f.inTrace = f.inTrace || (m.Traced() && slices.Contains(archive.TraceFields(), f.name))
 	if f.isHeader || len(f.sameCase) == maxReadings || !f.lastPart.in(m.Header().Payload()) {
 		return
 	}
@@ -49,9 +50,6 @@ func (f *soughtField) add(m archive.Message, d *fieldtable.Dialect) {
 		return
 	}
 
-	if m.Traced() && slices.Contains(archive.TraceFields(), f.name) {
-		f.inTrace = true
-	}
 	for operand, name := range NestedFields(m, d, f.isEndOf) {
 		found := &f.otherCase
 		if strings.HasSuffix(f.name, name) {
@@ -79,8 +77,13 @@ func (f *soughtField) isEndOf(names [][]byte) bool {
 func (s *ValueSample) fieldProbes(names []archive.KeyCount) (filters []string) {
 	var mentions []string
 	for _, f := range s.fields {
-		if !(&Evidence{Names: names}).hasName(f.name) {
-			mentions = append(mentions, Anywhere(f.parts[len(f.parts)-1]))
+		if (&Evidence{Names: names}).hasName(f.name) {
+			continue
+		}
+
+		mentions = append(mentions, Anywhere(f.parts[len(f.parts)-1]))
+		if !f.inTrace && slices.Contains(archive.TraceFields(), f.name) {
+			filters = append(filters, exists("$"+tracePrefix+f.name))
 		}
 	}
 	if mentions == nil {
@@ -110,7 +113,7 @@ func (e *Evidence) nestedFields(name string) []string {
 	return nil
 }
 
-// isTraceField reports whether a missing header is named like a field that the firehose has added to the messages.
+// isTraceField reports whether a header is named like a field that the firehose has added to the messages.
 func (e *Evidence) isTraceField(name string) bool {
 	return e.Values != nil && slices.ContainsFunc(e.Values.fields, func(f *soughtField) bool { return f.name == name && f.inTrace })
 }

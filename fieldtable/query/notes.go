@@ -46,6 +46,11 @@ func (q *Filter) nameNotes(e Evidence) (notes []Note) {
 				notes = append(notes, note)
 			}
 		}
+		if name := c.path.name; c.prop == nil && !noted["name "+name] && !e.Matched && e.isTraceField(name) {
+			noted["name "+name] = true
+			field := "$" + tracePrefix + name
+			notes = append(notes, Note{Text: name + " is the application's header. The trace's field is " + field + ".", Readings: q.movedTo(name, field)})
+		}
 		for _, word := range words(c.test) {
 			if !noted["word "+word] && (names[word] || namesProperty(word)) && e.mayBeName(c, word) {
 				noted["word "+word] = true

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -79,5 +80,30 @@ func TestTheNextMessageHasNoneOfTheLastTrace(t *testing.T) {
 	var s Scratch
 	if first, second := f.Match(storeRouted(t, "token"), nil, &s), f.Match(copied, nil, &s); first != No || second != Yes {
 		t.Errorf("got %v for the trace and %v for the copy, want no and yes", first, second)
+	}
+}
+
+func TestAPatternLeavesATracedMessageItsAddress(t *testing.T) {
+	for _, pattern := range []string{"*", "*name*,token,*ers"} {
+		expectVerdicts(t, storeRouted(t, pattern), map[string]Verdict{
+			`$exchange = shop`: Yes, `$header_count = 2 AND EXISTS(channel)`: Yes, `token LIKE '%secret'`: Unknown,
+		})
+	}
+}
+
+func TestAFieldOfTheTraceGetsAHint(t *testing.T) {
+	for filter, want := range map[string]string{"user IS NULL": "$trace.user IS NULL", "channel = 7": "$trace.channel = 7", "channel = mail": ""} {
+		f, m := compile(t, filter), storeRouted(t, "token")
+		e := Evidence{Names: []archive.KeyCount{{Key: "channel"}, {Key: "token"}}, Values: f.NewValueSample()}
+		e.Matched = f.Match(m, nil, new(Scratch)) == Yes
+		e.Values.Add(m, nil)
+
+		var offered []string
+		for _, note := range f.NearMisses(e) {
+			offered = append(offered, note.Readings...)
+		}
+		if slices.Contains(offered, want) != (want != "") || (want == "" && offered != nil) {
+			t.Errorf("%s: got the offers %q, want %q", filter, offered, want)
+		}
 	}
 }
