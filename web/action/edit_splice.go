@@ -66,7 +66,6 @@ func (s *splice) apply(out *outgoing) (reason string) {
 			out.record(e.change())
 		}
 	}
-	undropped := len(fields)
 	fields.Drop(func(name string) bool {
 		dropped := s.drop(name) && !slices.ContainsFunc(edits, func(e edit) bool { return e.Kind != headeredit.Unset && e.Path[0].Name == name })
 		if dropped {
@@ -74,8 +73,8 @@ func (s *splice) apply(out *outgoing) (reason string) {
 		}
 		return dropped
 	})
-	wasOnlyFailure := undropped > 0 && len(fields) == 0 // the broker has added the table
-	out.header = headeredit.Rebuild(h, fields.Join(), len(fields) > 0 || (hasTable && !wasOnlyFailure), func(property string) bool {
+	_, deadLettered := view.Get("x-death") // if nothing else is left, the broker has added the table
+	out.header = headeredit.Rebuild(h, fields.Join(), len(fields) > 0 || (hasTable && !deadLettered), func(property string) bool {
 		dropped := slices.Contains(s.properties, property)
 		if dropped {
 			out.note("drop property " + property)
