@@ -102,8 +102,8 @@ func (k *copier) recordGap(leavesOut bool) {
 	}
 
 	c := k.s.c
-	if stored := k.cfg.Archive.Snapshot(); k.resumes && c.status.gapEndedAt().IsZero() { // the list shows where the last run ended
-		if last, err := stored.Get(k.storedBefore); err == nil {
+	if k.resumes && c.status.gapEndedAt().IsZero() { // the list shows where the last run ended
+		if last, err := k.cfg.Archive.Snapshot().Get(k.storedBefore); err == nil {
 			c.status.gapSince(last.Received())
 		}
 	}

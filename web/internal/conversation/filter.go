@@ -190,7 +190,8 @@ func (r *reader) addCalls(ctx context.Context, f *filter, near *surroundings) (i
 
 	isShared, err := r.sharedIDs(ctx, calls)
 	for _, call := range calls {
-		if key := []string{call.replyTo}; isShared[call.correlation] {
+		key := []string{call.replyTo}
+		if isShared[call.correlation] {
 			f.addKeyed(call.correlation, "("+oneOf("$reply_to", key)+" OR "+oneOf("$routing_key", key)+")")
 		} else {
 			f.addCorrelationID(call.correlation)

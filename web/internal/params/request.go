@@ -207,7 +207,8 @@ func emptyRange(q address.State, values url.Values, local *time.Location) error 
 
 	start, end := spelled.WholeDays(q.To, q.From, q.Location())
 	for name, date := range map[string]string{"from": start, "to": end} {
-		if midnight, _ := spelled.Time(date, q.Location()); local != nil { // a URL's date is never in the browser's zone
+		if local != nil { // a URL's date is never in the browser's zone
+			midnight, _ := spelled.Time(date, q.Location())
 			date = midnight.UTC().Format(time.RFC3339)
 		}
 		values.Set(name, date)
