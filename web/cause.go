@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/failures"
@@ -134,22 +135,46 @@ func limitedStack(f *query.Failure) []query.StackPart {
 	return parts
 }
 
-// actionsOn returns the latest entries of the journal that selected messages of the queues of v by a cause. A cause has
+// recordsOf returns the entries of the journal about the queues of v, the latest first.
+func (s *Server) recordsOf(v sources.View) []action.Record {
+	if s.cfg.Actions == nil {
+		return nil
+	}
+
+	records, _ := action.List(s.cfg.Actions.Journal) // headerglass journal names what cannot be read
+	slices.Reverse(records)
+	return slices.DeleteFunc(records, func(r action.Record) bool {
+		_, match := v.SourceAt(r.Place())
+		return !match.Same()
+	})
+}
+
+// takenFrom is sources.Config.Taken.
+func (s *Server) takenFrom(v sources.View) map[string]time.Time {
+	earliest := map[string]time.Time{}
+	for _, r := range s.recordsOf(v) {
+		for cause, taken := range r.Taken {
+			if at, known := earliest[cause]; !known || taken.First.Before(at) {
+				earliest[cause] = taken.First
+			}
+		}
+	}
+	return earliest
+}
+
+// actionsOn returns the latest entries of the journal that took messages of a cause from the queues of v. A cause has
 // the same id wherever the same code fails.
 func (s *Server) actionsOn(v sources.View, cause string) (list []failures.Action) {
 	const most = 10
-	records, _ := action.List(s.cfg.Actions.Journal) // headerglass journal names what cannot be read
-	for _, r := range slices.Backward(records) {
-		if !strings.Contains(r.Filter, sources.OfCause(cause)) || len(list) == most {
-			continue
-		}
-		from, match := v.SourceAt(r.Place())
-		if !match.Same() {
+	for _, r := range s.recordsOf(v) {
+		taken, isRecorded := r.Taken[cause]
+		if len(list) == most || (!isRecorded && !selectsOnly(r.Filter, cause)) {
 			continue
 		}
 
 		a := failures.Action{ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Started: r.Started}
 		if _, single := v.Single(); !single {
+			from, _ := v.SourceAt(r.Place())
 			a.Remarks = append(a.Remarks, "from "+v.Label(from))
 		}
 		for _, edit := range r.Edits {
@@ -160,7 +185,7 @@ func (s *Server) actionsOn(v sources.View, cause string) (list []failures.Action
 			if run.Verb == action.Restore {
 				a.Remarks = append(a.Remarks, "restored")
 			} else {
-				a.Done = run.Done
+				a.Done = cmp.Or(taken.Count, run.Done)
 				if run.Error != "" {
 					a.Remarks = append(a.Remarks, "it ended before the other "+kit.Num(r.Planned-run.Done))
 				}
@@ -169,6 +194,12 @@ func (s *Server) actionsOn(v sources.View, cause string) (list []failures.Action
 		list = append(list, a)
 	}
 	return list
+}
+
+// selectsOnly reports whether all matches of a filter have a cause. That decides where an entry has not recorded it.
+func selectsOnly(text, cause string) bool {
+	filter, err := query.Compile(text)
+	return err == nil && slices.Contains(filter.Conjuncts(), sources.OfCause(cause))
 }
 
 // wayBack leads from an action to where its messages were chosen.

@@ -42,3 +42,18 @@ func TestACauseListsWhatItsMessagesShare(t *testing.T) {
 		t.Errorf("got %q, want %q first", strings.Join(got, "; "), want)
 	}
 }
+
+func TestFieldsThatDifferAlikeAreAllShown(t *testing.T) {
+	f := newFixture(t)
+	for i := range 40 {
+		v := []string{"a", "b"}[i%2]
+		f.add(message{headers: table("x-exception-message", []string{"timeout", "refused"}[i%2],
+			"channel", v, "locale", v, "plan", v, "region", v, "tenant", v)})
+	}
+
+	page := f.get(f.get("/failures").link("cause"))
+	got := text(find(page.html(), "id", "shared"))
+	if !strings.Contains(got, "channel") || !strings.Contains(got, "tenant") || strings.Contains(string(page.body), "More fields") {
+		t.Errorf("got %q, want all five fields, and none folded", got)
+	}
+}

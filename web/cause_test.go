@@ -145,3 +145,47 @@ func TestFailuresCountWhatIsStillInTheQueue(t *testing.T) {
 		t.Error("the page offers to redrive what has left")
 	}
 }
+
+// steadyCauses has two causes that fail in turn. The last 60 of their 360 messages are of the next release.
+func steadyCauses(t *testing.T, timed bool, change func(*Config, *archive.Config)) *fixture {
+	f := newFixture(t, change)
+	for i := range 360 {
+		f.add(message{headers: encode.Table(func(e *encode.Encoder) {
+			e.Str("x-exception-message", []string{"timeout", "refused"}[i%2])
+			e.Str("app-version", []string{"2.3", "2.4"}[i/300])
+			e.Str("order", strconv.Itoa(i))
+			if i >= 300 {
+				e.Str("flag", "on")
+			}
+			if timed {
+				e.Int64("timestamp_in_ms", noon.Add(time.Duration(i-360)*time.Minute).UnixMilli())
+			}
+		})})
+	}
+	return f
+}
+
+func TestWhatIsLeftOfASteadyCauseIsNotNew(t *testing.T) {
+	for _, timed := range []bool{true, false} {
+		f := steadyCauses(t, timed, func(c *Config, _ *archive.Config) {
+			c.Sources[0].Status = func() source.Status { return source.Status{Mode: source.Peek, State: source.Consuming, Left: 150} }
+		})
+		f.archive.MarkLeft(func(seq uint64) bool { return seq <= 300 && seq%2 == 1 })
+
+		causes := strings.ToLower(strings.Join(f.get("/failures").wantText("210 failed messages").causes(), "\n"))
+		for _, claim := range []string{"new", "app-version", "flag"} {
+			if !strings.Contains(causes, "timeout") || strings.Contains(causes, claim) {
+				t.Errorf("with times: %t: got %q, want the timeouts without %q", timed, causes, claim)
+			}
+		}
+	}
+}
+
+func TestANewCauseKeepsItsExplanationAfterATrial(t *testing.T) {
+	f := newCause(t, func(c *Config, _ *archive.Config) {
+		c.Sources[0].Status = func() source.Status { return source.Status{Mode: source.Peek, State: source.Consuming, Left: 5} }
+	})
+	f.archive.MarkLeft(func(seq uint64) bool { return seq > 60 && seq%6 == 1 })
+
+	f.get("/failures").wantText("85 failed messages", "is a string, was int32")
+}

@@ -268,6 +268,7 @@ func New(cfg Config) (*Server, error) {
 		Incomplete:  cfg.Incomplete,
 		Searching:   cfg.Searching,
 		ListsVHosts: s.listsVHosts,
+		Taken:       s.takenFrom,
 		Queries:     budget.NewLimiter(cfg.MaxQueries, queryWait),
 		WholeBodies: wholeBodies,
 		Budget:      cfg.QueryBudget,

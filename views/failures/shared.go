@@ -10,8 +10,12 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 )
 
-// mostSharedRows leaves room for the messages on a laptop's screen.
-const mostSharedRows = 4
+// mostSharedRows leaves room for the messages on a laptop's screen. Up to mostTiedRows are shown if the further ones
+// differ from the other failures just as much, since only their names would decide which of them is hidden.
+const (
+	mostSharedRows = 4
+	mostTiedRows   = 12
+)
 
 // sharedFold is rows that are shown on request.
 type sharedFold struct {
@@ -25,7 +29,7 @@ func (p *CausePage) sharedRows() (shown []query.SharedValue, folds []sharedFold)
 
 	var more []query.SharedValue
 	for _, v := range p.Shared.With(query.NotFolded) {
-		if len(shown) < mostSharedRows && !slices.Contains(explained, v.Filter) {
+		if p.hasRoomFor(&v, shown) && !slices.Contains(explained, v.Filter) {
 			shown = append(shown, v)
 		} else {
 			more = append(more, v)
@@ -45,6 +49,15 @@ func (p *CausePage) sharedRows() (shown []query.SharedValue, folds []sharedFold)
 		folds[i].summary += ": " + strings.Join(names, ", ")
 	}
 	return shown, slices.DeleteFunc(folds, func(fold sharedFold) bool { return len(fold.values) == 0 })
+}
+
+func (p *CausePage) hasRoomFor(v *query.SharedValue, shown []query.SharedValue) bool {
+	if len(shown) < mostSharedRows {
+		return true
+	}
+
+	last := shown[len(shown)-1]
+	return len(shown) < mostTiedRows && p.Shared.Others > 0 && v.Count == last.Count && v.OtherCount == last.OtherCount
 }
 
 // only links to those of the cause's messages that match a filter.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
 const (
@@ -28,6 +30,35 @@ func (p *queuePlan) noteCause(it *item, t *trail) {
 		p.causes[f.Cause] = fmt.Sprintf("%.*s", longestCauseName, cmp.Or(f.RootType, message, reason))
 	}
 	it.cause = cmp.Or(p.causes[f.Cause], otherCauses)
+}
+
+// noteFailure reads the redacted copy, since an exception that quotes a redacted value has another cause on the page.
+func (p *preparer) noteFailure(it *item, m archive.Message) {
+	shown := p.censor.shown(m)
+	f := p.failures.of(shown, p.Dialect)
+	if f == nil {
+		return
+	}
+
+	it.causeID = f.Cause
+	it.failedAt = f.Time
+	if f.Time.IsZero() {
+		it.failedAt = p.failures.scratch.EventTime(shown, p.Dialect)
+	}
+}
+
+// countTaken adds a message that has left the queue to its cause.
+func (c *courier) countTaken(it *item) {
+	taken, known := c.taken[it.causeID]
+	if it.causeID == "" || (!known && len(c.taken) >= maxKeys) {
+		return
+	}
+
+	taken.Count++
+	if !known || it.failedAt.Before(taken.First) {
+		taken.First = it.failedAt
+	}
+	c.taken[it.causeID] = taken
 }
 
 // causeNames returns the first few causes of the planned messages.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/action/internal/framework"
@@ -60,6 +61,8 @@ type item struct {
 	originUnproven bool    // see trail
 	traits         traits
 	cause          string              // its name, if it is redriven
+	causeID        string              // as the page shows it
+	failedAt       time.Time           // $time
 	second         *secondFailure      // nil unless it is redriven
 	deadline       *framework.Deadline // nil if it has none
 	foreignWay     string              // empty unless it is redriven, and has failed at another site

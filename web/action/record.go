@@ -40,6 +40,8 @@ type Record struct {
 	// Targets are the queues that the plan sends to. Causes names the first few reasons why redriven messages had failed.
 	Targets []string `json:"targets,omitempty"`
 	Causes  []string `json:"causes,omitempty"`
+	// Taken has the messages that it has acted on, by the id of their cause. A crash and earlier releases leave none.
+	Taken map[string]Taken `json:"taken,omitempty"`
 	// Skipped says which messages its plan has left in their queues on purpose, such as copies.
 	Skipped []string `json:"skipped,omitempty"`
 	// Lost has the lines of the originals that may have missed their target because a binding was removed, in order.
@@ -50,6 +52,13 @@ type Record struct {
 	Finished bool `json:"finished"`
 	// Runs has its own result, unless it crashed, and that of each restore.
 	Runs []Result `json:"runs,omitempty"`
+}
+
+// Taken is the messages of one cause that an action has taken from their queue.
+type Taken struct {
+	Count int `json:"count"`
+	// First is their earliest $time.
+	First time.Time `json:"first"`
 }
 
 // Result is the outcome of an action, or of restoring it.

@@ -39,6 +39,7 @@ func newQueueRun(r Request, part Part, shared *common) *queueRun {
 
 	q := &queueRun{common: shared, part: part}
 	q.preparer = &preparer{Request: &r, lookup: &lookup{asksForBCC: r.onPage}}
+	q.taken = map[string]Taken{}
 	q.learned = shared.headrooms
 	q.outcome.Label = part.label()
 	return q
@@ -214,6 +215,7 @@ func (q *queueRun) finish(ctx context.Context, err error) {
 	if q.Verb == Restore {
 		q.record.Runs[len(q.record.Runs)-1] = q.result()
 	} else {
+		q.record.Taken = q.taken
 		q.record.Finished = q.certain() && !q.sharesLimit()
 		q.record.Runs = append(q.record.Runs, q.result())
 	}

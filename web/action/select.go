@@ -120,6 +120,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	if chosen {
 		s.chosen, it.stored = append(s.chosen, chosenItem{it, key}), s.q.Chosen.latest(key)
 	}
+	s.q.noteFailure(it, m)
 	it.repeat = s.q.earlier.mayHavePublished(it.Print)
 	to := s.plan.add(it, &out)
 	s.rows.keep(m, it, to)

@@ -34,6 +34,7 @@ type courier struct {
 	schedule    schedule
 
 	outcome actionplan.Outcome
+	taken   map[string]Taken // see Record
 	// deadLettered counts the messages that a target has or may have refused into its dead-letter exchange.
 	deadLettered int
 }
@@ -113,11 +114,14 @@ func (c *courier) settle(items []*item) error {
 		return err
 	}
 	c.outcome.Done += len(finished)
-	for i := 0; i < len(finished) && c.Chosen != nil; i++ {
-		c.Chosen.left = append(c.Chosen.left, finished[i].stored)
-	}
-	for i := 0; i < len(finished) && c.sent != nil; i++ {
-		c.sent.add(finished[i], c.Queue)
+	for _, it := range finished {
+		c.countTaken(it)
+		if c.Chosen != nil {
+			c.Chosen.left = append(c.Chosen.left, it.stored)
+		}
+		if c.sent != nil {
+			c.sent.add(it, c.Queue)
+		}
 	}
 	c.progressed()
 	return nil

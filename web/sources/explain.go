@@ -47,12 +47,50 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 	in.Scanned = slices.ContainsFunc(v.members, (*member).readsBacklog)
 	in.Healthy = v.healthyOutside().baselines(q)
 	in.Places = v.set.placesOfArchives()
+	in.Left = v.hiddenAsLeft(q)
+	in.Taken = v.takenEarlier(found.Groups)
 	insights, err := explain.Groups(ctx, in)
 	if err == nil {
 		v.set.insights.Add(v.insightKey(q, found), insights)
 		found.setInsights(insights)
 	}
 	return unlessTimedOut(err)
+}
+
+// hiddenAsLeft returns the messages that q would match if they were still in their queue.
+func (v View) hiddenAsLeft(q Query) query.Parts {
+	conditions := cmp.Or(q.Filter, v.set.all).Conjuncts()
+	if !slices.Contains(conditions, InQueue) {
+		return nil
+	}
+
+	text := "$left = true"
+	for _, condition := range conditions {
+		if condition != InQueue {
+			text = query.Conjoin(text, condition)
+		}
+	}
+	filter, err := query.Compile(text)
+	if err != nil {
+		return nil
+	}
+	return v.parts(filter, q.whole())
+}
+
+// takenEarlier returns explain.Input.Taken. Unlike the stored messages, the journal outlasts a restart.
+func (v View) takenEarlier(groups []FailureGroup) map[int]time.Time {
+	if v.set.Taken == nil {
+		return nil
+	}
+
+	taken := v.set.Taken(v)
+	earlier := map[int]time.Time{}
+	for i, g := range groups[:min(len(groups), explain.MaxGroups)] {
+		if at, ok := taken[g.ID]; ok && at.Before(g.First) {
+			earlier[i] = at
+		}
+	}
+	return earlier
 }
 
 // Explained is Explain if its result is cached, and reports whether it was.

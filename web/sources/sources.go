@@ -93,6 +93,8 @@ type Config struct {
 	Searching func() bool
 	// ListsVHosts reports whether the page covers more virtual hosts than those of the sources. It may be nil.
 	ListsVHosts func() bool
+	// Taken returns, by cause, the earliest $time of the messages that actions took from the queues of a view. It may be nil.
+	Taken func(View) map[string]time.Time
 	// Queries bounds how many questions are answered at once.
 	Queries *budget.Limiter
 	// Budget is how long one page is looked for. 0: that of query.PageRequest.

@@ -5,6 +5,7 @@ import "slices"
 // Dead letters are from then, and a copy of live traffic is from now. If the publisher was restarted in between, its
 // process id separates the two perfectly, and so does its version. No statistic can tell that from a defect. So a
 // condition that has gone from live traffic is tried only after those that have not, and is reported as a change.
+// A value that live traffic has is no evidence against failures with a defect, though: see rowsWithDefect.
 
 // suspicion is how likely a condition is to show only that the failures are older than the baseline.
 type suspicion uint8
@@ -59,10 +60,15 @@ func (c *comparison) separateByAge() []Finding {
 		limit = stillLive
 	}
 
+	defective := c.rowsWithDefect()
 	for limit < mereAge {
 		next := mereAge
 		round := *c
 		round.allows = func(k *candidate) bool {
+			if k.shares.Out > 0 && k.rows.and(round.inside).countIn(defective) >= leastExplained*k.shares.In {
+				return false
+			}
+
 			level := round.suspicionOf(k)
 			if level > limit && k.separates(k.shares) {
 				next = min(next, level)
@@ -77,6 +83,22 @@ func (c *comparison) separateByAge() []Finding {
 		limit = next
 	}
 	return nil
+}
+
+// rowsWithDefect returns the failures with a changed type or a missing field that no healthy row has. If one tenant
+// has sent a number as a text, the tenant sets its failures apart too, but its healthy messages show that it is innocent.
+func (c *comparison) rowsWithDefect() bitset {
+	strict := *c
+	strict.allows = func(k *candidate) bool {
+		return k.Test.isDefect() && k.shares.Out == 0 && c.live.judge(k) < goneRelease && c.allows(k)
+	}
+	strict.list(leastPart)
+
+	intact := c.inside
+	for _, k := range strict.separators() {
+		intact = intact.without(k.rows)
+	}
+	return c.inside.without(intact)
 }
 
 // adoptCommon sets what a group has in common, with what has gone last. A past release is listed there too, and is

@@ -26,6 +26,8 @@ const (
 	Shorter
 )
 
+func (t Test) isDefect() bool { return t == HasType || t == Missing }
+
 // isStructural reports whether a test is about the names and types of a message rather than its values.
 func (t Test) isStructural() bool { return t <= Present }
 

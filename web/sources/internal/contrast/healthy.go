@@ -27,7 +27,15 @@ func (s *Study) compareWithHealthy(g *group, healthy, failing, rare []Row) []Fin
 	c.allows = func(k *candidate) bool { return !comesWithFailing(k, others) }
 	found := c.separateByAge()
 
-	if g.Findings == nil || c.live.blamesRestart(g.Findings[0]) || (found != nil && !found[0].Conditions[0].Gone) {
+	if g.Findings == nil || c.live.blamesRestart(g.Findings[0]) {
+		return found
+	}
+	if found == nil {
+		return g.Findings
+	}
+
+	lead := found[0].Conditions[0]
+	if !lead.Gone || (lead.Test.isDefect() && meeting(healthy, g.Findings[0].Conditions[0]).count() > 0) {
 		return found
 	}
 	return g.Findings

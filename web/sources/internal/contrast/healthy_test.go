@@ -111,6 +111,27 @@ func TestBesideOlderFailuresAndHealthyRows(t *testing.T) {
 	expectPaths(t, "what healthy rows lack too", resultOf(t, bare, bare, older).Findings, "")
 }
 
+func TestADefectGoesBeforeAValueThatHealthyRowsShare(t *testing.T) {
+	healthy := rowsAt(day, 1, 400, distinct(func(i int) fields {
+		return fields{"tenant": []string{"acme", "globex", "hooli", "initech"}[scatter(i, 4)], "qty": 1 + i%5, "$body.sku": 7}
+	}))
+
+	retyped := func(i int) fields { return fields{"tenant": "acme", "qty": fmt.Sprint(1 + i%5), "$body.sku": 7} }
+	noField := func(i int) fields { return fields{"tenant": "acme", "qty": 1 + i%5} }
+	for name, c := range map[string]struct {
+		failed func(int) fields
+		want   string
+	}{
+		"a changed type":   {retyped, "qty"},
+		"a missing field":  {noField, "$body.sku"},
+		"a missing header": {always(fields{"tenant": "acme", "$body.sku": 7}), "qty"},
+		"both":             {func(i int) fields { return []fields{retyped(i), noField(i)}[i%2] }, "$body.sku qty"},
+		"no defect":        {func(i int) fields { return fields{"tenant": "acme", "qty": 1 + i%5, "$body.sku": 7} }, "tenant"},
+	} {
+		expectPaths(t, name, resultOf(t, healthy, rowsAt(0, 1, 40, distinct(c.failed))).Findings, c.want)
+	}
+}
+
 func TestAPastReleaseHidesNothingInCommon(t *testing.T) {
 	failed := rowsAt(0, 1, 3, distinct(always(fields{"ver": "2.3", "a": ""})))
 	healthy := rowsAt(day, 1, 200, distinct(func(i int) fields { return fields{"ver": "2.4", "a": []string{"", "y"}[i%2]} }))

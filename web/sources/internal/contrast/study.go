@@ -19,6 +19,9 @@ type Result struct {
 	// New is set if the group began after other failures had been recorded for a while, and Ended if it stopped well
 	// before the latest of them.
 	New, Ended bool
+	// Remnant is set if it would be new, but for its older failures that have left. Its rows are then later than those
+	// of the other groups, which alone gives them another release.
+	Remnant bool
 	// Findings explain the group, the best first. Common is for a group without findings.
 	Findings, Common []Finding
 	// Healthy is how many healthy rows the group was compared with.
@@ -30,6 +33,7 @@ type group struct {
 	queue string
 	// own is from its first failure to its last, and span goes on to the latest failure of any group.
 	own, span Span
+	began     int64   // before own, if older failures have left
 	series    *series // nil without times
 	hint      *Rise   // it may be too weak to report
 	// alone is set if no other group is older.
@@ -42,6 +46,8 @@ type group struct {
 type Times struct {
 	Queue  string
 	Points []Point
+	// Left has times of failures of the group that are not in its queue any more. The earliest is among them.
+	Left []int64
 }
 
 // NewStudy finds the rises of groups, which are sorted by falling size. observed is from the first failure of any
@@ -62,7 +68,7 @@ func NewStudy(groups []Times, observed Span, realTime bool) *Study {
 		if len(times.Points) == 0 {
 			continue
 		}
-		g.place(times.Points, observed)
+		g.place(times.Points, times.Left, observed)
 		if realTime {
 			g.findHint(times.Points, s.curves)
 		}
@@ -102,7 +108,7 @@ func withoutOutliers(points []Point, span Span) Span {
 
 // place decides whether the group is new, and whether it has ended: its absence must be longer than any pause
 // within it, and long enough for several failures at its own rate.
-func (g *group) place(points []Point, observed Span) {
+func (g *group) place(points []Point, left []int64, observed Span) {
 	const (
 		expected        = 8 // failures
 		longerThanPause = 1.5
@@ -122,7 +128,9 @@ func (g *group) place(points []Point, observed Span) {
 		length := max(g.own.length(), observed.length()/observedParts)
 		return float64(seconds) > longerThanPause*float64(pause) && ownParts*seconds > length && int64(len(points))*seconds >= expected*length
 	}
-	g.New = absent(g.own.From - observed.From)
+	g.began = slices.Min(append(left, g.own.From))
+	g.New = absent(g.began - observed.From)
+	g.Remnant = !g.New && absent(g.own.From-observed.From)
 	g.Ended, g.alone = absent(observed.To-g.own.To), g.own.From == observed.From
 }
 
@@ -191,7 +199,7 @@ func (s *Study) Explain(ctx context.Context, sample Sample) ([]Result, error) {
 		g.measure(g.Findings)
 		g.measure(g.Common)
 		results[i] = g.Result
-		results[i].New = g.New && g.Rise == nil
+		results[i].New = g.New && g.Rise == nil && g.began == g.own.From
 	}
 	return results, nil
 }

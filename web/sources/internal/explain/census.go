@@ -157,6 +157,26 @@ func (c *census) observed() contrast.Span {
 	return contrast.Span{From: c.at(c.first), To: c.at(c.last) + 1}
 }
 
+// addLeft tells each group when it failed before, as far as that is known from the messages that have left.
+func (c *census) addLeft(ctx context.Context, in *Input, times []contrast.Times) error {
+	note := func(group int, at int64) { times[group].Left = []int64{slices.Min(append(times[group].Left, at))} }
+
+	if c.realTime {
+		for group, at := range in.Taken {
+			note(group, at.Unix())
+		}
+	}
+	return in.Left.Inspect(ctx, in.By, in.Groups, func() func(*query.Inspection) {
+		return func(i *query.Inspection) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			for _, group := range i.Groups {
+				note(group, c.at(momentOf(i)))
+			}
+		}
+	})
+}
+
 func (c *census) times(in *Input) []contrast.Times {
 	all := make([]contrast.Times, len(in.Groups))
 	for g, moments := range c.moments {

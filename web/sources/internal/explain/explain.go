@@ -24,6 +24,10 @@ type Input struct {
 	Messages func(visit func(query.Parts) error) error
 	// Unfiltered is Messages with those that the filter leaves out, whose originals are no baseline either.
 	Unfiltered func(visit func(query.Parts) error) error
+	// Left has the messages that Messages lacks because they have left their queue.
+	Left query.Parts
+	// Taken has, by the index of a group, the time of an older failure that an action has taken.
+	Taken map[int]time.Time
 	// Healthy has further messages, of which those that did not fail are a baseline.
 	Healthy []Baseline
 	By      *query.Operand
@@ -124,7 +128,11 @@ func Groups(ctx context.Context, in Input) ([]Insight, error) {
 	if err != nil {
 		return nil, err
 	}
-	study := contrast.NewStudy(seen.times(&in), seen.observed(), seen.realTime)
+	times := seen.times(&in)
+	if err := seen.addLeft(ctx, &in, times); err != nil {
+		return nil, err
+	}
+	study := contrast.NewStudy(times, seen.observed(), seen.realTime)
 	values := seen.values.candidates()
 	sample, err := takeSample(ctx, &in, seen, study, values)
 	if err != nil {

@@ -107,7 +107,7 @@ func (c *valueCounts) rank(subject int, field *countedField, key string, others 
 		v.Fold = query.FoldedSame
 	case against == rivalSide:
 		v.Fold = query.FoldedOthersDefect
-	default:
+	case !c.remnant[cause]:
 		v.SetsApart = against == ownSide && others > 1 && v.Count >= fewestToTell(v.Path) && share > 0.5 && otherShare < 0.5
 	}
 	return v

@@ -29,6 +29,8 @@ type valueCounts struct {
 	largest     []int
 	widths      []query.Widths
 	explainedBy map[int][]string
+	// remnant is about each cause; see contrast.Result.
+	remnant map[int]bool
 
 	fields map[string]*countedField
 	// bodyPaths has those of the fields that are in bodies, sorted.
@@ -82,6 +84,7 @@ func (s *valueSample) candidates() *valueCounts {
 	c.largest = largestCauses(c.causeOf, s.input.Counts[:len(s.groups)])
 	c.widths = make([]query.Widths, len(c.causeOf))
 	c.explainedBy = map[int][]string{}
+	c.remnant = map[int]bool{}
 
 	for g := range s.groups {
 		s.bodies[g].keepFrequent()

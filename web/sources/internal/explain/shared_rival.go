@@ -41,6 +41,7 @@ func largestCauses(causeOf []int, counts []uint64) []int {
 // noteFindings keeps the fields that explain each cause, but for those that it lacks.
 func (c *valueCounts) noteFindings(results []contrast.Result) {
 	for g, r := range results {
+		c.remnant[c.causeOf[g]] = c.remnant[c.causeOf[g]] || r.Remnant
 		for _, f := range r.Findings {
 			for _, cond := range f.Conditions {
 				if cond.Test != contrast.Missing {
