@@ -3,12 +3,16 @@ package web
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"hash/fnv"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
@@ -55,7 +59,7 @@ func (s *Server) addResult(r *http.Request, req *params.Request, j *action.Job, 
 	}
 
 	p.Returns = &actions.Returns{
-		CameBack: found.CameBack, Doubtful: found.Doubtful, Unread: found.Unread, Incomplete: found.Incomplete,
+		CameBack: found.CameBack, Unstored: found.Unstored, Doubtful: found.Doubtful, Unread: found.Unread, Incomplete: found.Incomplete,
 		Others: found.Others, LookedAt: found.LookedAt, Elsewhere: found.Elsewhere, Dropped: found.Dropped,
 	}
 	for _, q := range found.Queues {
@@ -66,11 +70,47 @@ func (s *Server) addResult(r *http.Request, req *params.Request, j *action.Job, 
 	}
 	p.AfterReading = p.Selection.Job(j.ID)
 	p.Report = slices.DeleteFunc(slices.Clone(p.Report), func(line string) bool { return slices.Contains(j.Routine, line) })
-	return s.linkReturns(r.Context(), req, found, p.Returns)
+	return s.linkReturns(r.Context(), req, s.resultMark(j), found, p.Returns)
+}
+
+// resultMark is address.State.Result. It changes when a queue of the job is opened again, which renumbers its messages.
+func (s *Server) resultMark(j *action.Job) string {
+	sum := fnv.New32a()
+	for _, name := range j.Sources {
+		if v, err := s.sources.Of(name); err == nil {
+			_, _ = fmt.Fprintln(sum, name, v.Ordinal())
+		}
+	}
+	return fmt.Sprintf("%s.%x", j.ID, sum.Sum32())
+}
+
+// whileNumbersHold refuses the list of a result once the numbers in its filter may mean other messages.
+func (s *Server) whileNumbersHold(next handler) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		mark := r.URL.Query().Get(address.ResultParameter)
+		if mark == "" {
+			return next(w, r)
+		}
+
+		id, _, _ := strings.Cut(mark, ".")
+		if s.cfg.Actions != nil {
+			if j, ok := s.cfg.Actions.Await(r.Context(), id, 0); ok && s.resultMark(&j) == mark {
+				return next(w, r)
+			}
+		}
+
+		problem := kit.Problem{
+			Title:  "This link has ended",
+			Msg:    "It listed the messages that came back of a redrive, by numbers that ended when their queue was closed.",
+			Action: "Show the result of the redrive",
+			URL:    address.Links{Base: s.base}.Job(id),
+		}
+		return &sentenceError{&problemError{errPlace, problem}, problem.Msg}
+	}
 }
 
 // linkReturns takes the causes from the filter of the links, so that each count is that of the list it leads to.
-func (s *Server) linkReturns(ctx context.Context, page *params.Request, found *action.Returns, shown *actions.Returns) error {
+func (s *Server) linkReturns(ctx context.Context, page *params.Request, mark string, found *action.Returns, shown *actions.Returns) error {
 	queues := slices.DeleteFunc(slices.Clone(found.Queues), func(q action.QueueReturns) bool { return len(q.Seqs) == 0 })
 	for _, q := range queues {
 		shown.Left += q.Left
@@ -84,7 +124,7 @@ func (s *Server) linkReturns(ctx context.Context, page *params.Request, found *a
 	if len(queues) == 1 {
 		name = queues[0].Source
 	}
-	state := address.State{Q: filter, Left: shown.Left > 0, Zone: page.Zone, Dialect: page.Dialect}
+	state := address.State{Q: filter, Result: mark, Left: shown.Left > 0, Zone: page.Zone, Dialect: page.Dialect}
 	req, err := s.params.SelectSource(name, state)
 	if err != nil {
 		return err

@@ -119,7 +119,7 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 		return err
 	}
 	// Beside a namesake, the page's links and its Plan again would be for that queue.
-	if unknown != nil || (j.Stage == action.Ended && s.isNamesake(&j, req.Source)) {
+	if unknown != nil || j.Forgotten || (j.Stage == action.Ended && s.isNamesake(&j, req.Source)) {
 		return s.serveForgottenJob(w, r, id)
 	}
 

@@ -63,7 +63,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 		err = nil
 	}
 	if err != nil {
-		return s.refusedStep(r, &req, &j, actionError(err))
+		return s.refusedStep(r, &req, &j, err)
 	}
 	s.logger.Info("an action was asked for", "step", r.PostForm.Get("do"), "action", string(j.Verb), "source", j.Source, "user", user)
 	if api.Serves(s.relative(r.URL.Path)) {
@@ -87,19 +87,35 @@ func (s *Server) staleForm(r *http.Request) error {
 	}}
 }
 
-// refusedStep shows err in the form of the job that it came from, with the options as they were typed.
-func (s *Server) refusedStep(r *http.Request, req *params.Request, j *action.Job, err error) error {
-	// At the other stages the page reloads itself, which would post the form again.
-	if j.Stage != action.Planned && j.Stage != action.Ended {
-		return err
+// refusedStep shows a refusal in the form that it came from, with the options as they were typed.
+func (s *Server) refusedStep(r *http.Request, req *params.Request, j *action.Job, refusal error) error {
+	var field string
+	if invalid, ok := errors.AsType[*action.OptionError](refusal); ok {
+		field = invalid.Option
 	}
+	err := actionError(refusal)
 
-	return &shownError{err, func(f failure) (templ.Component, error) {
-		p, err := s.jobPage(r, req, j)
-		p.Refusal = f.Msg
-		p.Edited = acting.EditedOptions(j, r.PostForm)
-		return actions.JobDocument(p), err
-	}}
+	switch {
+	case j.Stage == action.Planned, j.Stage == action.Ended: // at the other stages the page reloads itself, which would post again
+		return &shownError{err, func(f failure) (templ.Component, error) {
+			p, err := s.jobPage(r, req, j)
+			p.Edited = acting.EditedOptions(j, r.PostForm)
+			if field == "" {
+				p.Refusal = f.Msg
+			} else {
+				p.Invalid = actions.InvalidField{Name: field, Reason: f.Msg}
+			}
+			return actions.JobDocument(p), err
+		}}
+	case j.ID == "" && field != "":
+		return &shownError{err, func(f failure) (templ.Component, error) {
+			c, err := s.choicePage(r, req, r.PostForm["m"])
+			c.Edited = r.PostForm
+			c.Invalid = actions.InvalidField{Name: field, Reason: f.Msg}
+			return actions.ChoiceDocument(c), err
+		}}
+	}
+	return err
 }
 
 func (s *Server) leavePlan(w http.ResponseWriter, r *http.Request) error {

@@ -71,6 +71,9 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	if errors.Is(f.Err, sources.ErrNoSource) {
 		problem = cmp.Or(s.offerToOpen(r), problem)
 	}
+	if f.Status == http.StatusBadRequest && req.Source != "" && problem.URL == (address.Links{Base: s.base}).Home() {
+		problem.URL = s.prefixOf(req.Source) + address.PathList
+	}
 	if own, ok := errors.AsType[*problemError](f.Err); ok {
 		problem = &own.problem
 	}

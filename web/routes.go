@@ -139,7 +139,7 @@ func (s *Server) routes() []route {
 			answers: "The actions in the journal, each with a form that restores it",
 			also:    []address.Parameter{{Name: "id", Meaning: "only the entries of this action of the page, from any run"}},
 			get:     s.serveActivity, work: 2 << 20},
-		{path: "/api/actions", role: operator, postRole: operator, scoped: true,
+		{path: address.PathActionsJSON, role: operator, postRole: operator, scoped: true,
 			answers: "The latest redrives, moves, deletes and restores, and the token that a POST to this route needs",
 			on:      address.OnFailures, also: actionID(), schema: "Actions",
 			get: s.serveActionList, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
@@ -297,7 +297,7 @@ func (s *Server) newRouter() http.Handler {
 	for _, one := range withSources(s.routes()) {
 		s.surface[one.path] = one
 		if one.scoped {
-			one.get = s.followPlaces(one.get)
+			one.get = s.whileNumbersHold(s.followPlaces(one.get))
 		}
 		turns := s.pages
 		if one.long {

@@ -21,7 +21,7 @@ func withDeadLetters(t *testing.T, n int) (*staleWorld, *newcomer) {
 
 	w := &staleWorld{changingWorld: &changingWorld{actingOn: a}, queued: make([]string, n)}
 	w.start()
-	t.Cleanup(w.end)
+	t.Cleanup(func() { w.end() }) // that of the latest start
 	user := visit(t, w.site)
 	t.Cleanup(user.leave)
 	return w, user

@@ -96,7 +96,7 @@ func (c *publishCmd) queueTarget(ctx context.Context, router *broker.Router, pub
 	if exists, err := router.Exists(ctx, *c.To); err != nil {
 		return nil, err
 	} else if !exists {
-		return nil, &broker.Error{Kind: broker.KindNotFound, Msg: fmt.Sprintf("queue %q does not exist in vhost %q", *c.To, vhost)}
+		return nil, &broker.Error{Kind: broker.KindNotFound, Msg: fmt.Sprintf("%s in vhost %q", action.DoesNotExist("queue", *c.To), vhost)}
 	}
 
 	var unasked error

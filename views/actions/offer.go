@@ -12,14 +12,14 @@ import (
 // OthersField is the field of a form that includes the matches which the page has not stored.
 const OthersField = "others"
 
-// Offer is a new plan that includes the matches which a partial plan has left out, or which a trial has left waiting.
+// Offer is a new plan that includes the matches which a partial plan has left out, or which a trial or a stop has left waiting.
 type Offer struct {
 	// URL is where the form for the new plan is posted, including the filter. It is empty if nothing is offered.
 	URL string
 	// Count is how many matches were counted. It is 0 if the offer is only to read further queues.
 	Count int
-	// AfterTrial says that they are the rest of a trial, which was not sent.
-	AfterTrial bool
+	// Unsent says that they were in the plan.
+	Unsent bool
 }
 
 // DeadlineOffer is a new plan that removes the header whose deadline keeps messages from being redriven.
@@ -54,12 +54,16 @@ func (j *Job) offerLabel() string {
 
 // offerFields repeats the options of the plan.
 func (j *Job) offerFields() [][2]string {
-	if !j.Offer.AfterTrial {
+	if !j.Offer.Unsent {
 		return j.planFields(j.Asked, [2]string{OthersField, "true"})
 	}
 
 	// The limit keeps what has arrived since, such as a late failure of the trial, out of "the other 4".
-	return j.planFields(j.Asked, [2]string{"trial", ""}, [2]string{"limit", strconv.Itoa(j.Offer.Count)})
+	replaced := [][2]string{{"limit", strconv.Itoa(j.Offer.Count)}}
+	if j.Tried > 0 {
+		replaced = append(replaced, [2]string{"trial", ""})
+	}
+	return j.planFields(j.Asked, replaced...)
 }
 
 // planFields returns the hidden fields that ask for a new plan. Those in replaced override the form's.

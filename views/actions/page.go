@@ -34,6 +34,9 @@ type Choice struct {
 	OnlySeq uint64
 	// Notice says why a form has led to this page.
 	Notice string
+	// Edited is the form that was just refused because of Invalid, or nil.
+	Edited  url.Values
+	Invalid InvalidField
 	// Incomplete says that a queue may have matches that the page has not stored.
 	Incomplete bool
 	// Refusal says why this page cannot act; it then shows the commands only.
@@ -114,6 +117,8 @@ type Job struct {
 	// Refusal says why the form of this page was just refused. Edited is that form, if its options differ from Asked.
 	Refusal string
 	Edited  url.Values
+	// Invalid replaces Refusal if that is about one field.
+	Invalid InvalidField
 }
 
 func (c *Choice) defaults() url.Values {
@@ -129,6 +134,11 @@ func (j *Job) selection() *address.Links { return cmp.Or(j.Selection, &j.Links) 
 func (j *Job) succeeded() bool { return j.Stage == "ended" && j.Sent > 0 && !j.CameBack }
 
 func (j *Job) asksCount() bool { return j.Verb == "delete" && j.Stage == "planned" }
+
+// isUnfinishedRestore is true if a restore has ended before all its messages were put back.
+func (j *Job) isUnfinishedRestore() bool {
+	return j.Verb == "restore" && j.Stage == "ended" && (j.Sent < j.Total || len(j.Plan) == 0)
+}
 
 // changeable is also true for a plan without messages, which may only lack a target.
 func (j *Job) changeable() bool {

@@ -13,6 +13,8 @@ import (
 type Returns struct {
 	// CameBack counts those that have failed again, and Left those of them that have left the queue since.
 	CameBack, Left int
+	// Unstored of CameBack were counted earlier, and are not among the stored messages.
+	Unstored int
 	// Doubtful arrivals may be more of them, and so may Unread ones.
 	Doubtful, Unread int
 	// Incomplete says that further arrivals may have been missed.
@@ -46,7 +48,7 @@ type ReturnCause struct {
 	AsBefore bool
 }
 
-func (r *Returns) certain() bool { return r.Doubtful+r.Unread == 0 && !r.Incomplete }
+func (r *Returns) certain() bool { return r.Doubtful+r.Unread+r.Unstored == 0 && !r.Incomplete }
 
 // showsResult is true for a redrive that has sent more than a failed trial.
 func (j *Job) showsResult() bool { return j.Returns != nil && j.succeeded() }
@@ -118,6 +120,9 @@ func (j *Job) doubts() (lines []string) {
 	}
 	if r.Dropped {
 		lines = append(lines, "A second failure can be dropped without reaching a queue, and is then not counted here.")
+	}
+	if r.Unstored > 0 {
+		lines = append(lines, "Counted earlier, and not among the stored messages: "+kit.Num(r.Unstored)+" of those that came back.")
 	}
 	if r.Left > 0 {
 		lines = append(lines, "Of those that came back, "+kit.Num(r.Left)+" left "+j.queue()+" again.")

@@ -93,6 +93,9 @@ func (l Links) Job(id string) string {
 	return link
 }
 
+// JobJSON is that action in the API.
+func (l Links) JobJSON(id string) string { return WithParameter(l.Base+PathActionsJSON, "id", id) }
+
 // WithoutCause returns the links of the same page for all causes.
 func (l Links) WithoutCause() Links {
 	if l.State.Cause != "" {

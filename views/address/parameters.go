@@ -42,6 +42,9 @@ const (
 	onFiles = OnExport | OnListJSON          // lists for programs
 )
 
+// ResultParameter is State.Result.
+const ResultParameter = "result"
+
 // Parameter is one parameter of the pages' addresses.
 type Parameter struct {
 	Name    string
@@ -400,6 +403,16 @@ var parameters = [...]Parameter{
 		write: func(s *State) string {
 			if s.Left {
 				return "1"
+			}
+			return ""
+		},
+	},
+	{
+		Name: ResultParameter, Meaning: "the redrive whose messages q lists by their numbers; the link ends with those", Pages: OnList | OnMessage,
+		read: func(s *State, v string) bool { s.Result = v; return len(v) <= maxFacet },
+		write: func(s *State) string {
+			if s.Result != "" && strings.Contains(s.Q, "$seq") {
+				return s.Result
 			}
 			return ""
 		},

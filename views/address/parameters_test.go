@@ -11,7 +11,7 @@ import (
 )
 
 // full has every parameter of a state at another value than zero.
-const full = "among=c&contain=t&top=50&q=a&filter=k&and=e&before=1&after=2&cols=b&tz=Europe/Berlin&from=2026-01-31T10:00:00Z&to=2026-02-01T10:00:00Z&" +
+const full = "among=c&contain=t&top=50&q=$seq&result=r&filter=k&and=e&before=1&after=2&cols=b&tz=Europe/Berlin&from=2026-01-31T10:00:00Z&to=2026-02-01T10:00:00Z&" +
 	"dialect=spec&order=az&each=1&at=4&skip=5&hex=6&b=7-8&body=9&tab=code&lang=go&view=full&limit=10&facet=c&find=n&time=sent&sort=d:desc&damaged=1&" +
 	"steps=1&all=1&since=2026-01-31T11:00:00Z&against=x&longer=1&by=y&cause=c1&left=1&convert=n:int32&layout=token&sidebar=1&bodyfields=1"
 

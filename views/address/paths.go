@@ -36,6 +36,7 @@ const (
 	PathStatic       = "/static/" // and the name of an asset
 	PathComplete     = "/api/complete"
 	PathWatches      = "/api/watches"
+	PathActionsJSON  = "/api/actions"
 	PathMessageJSON  = messagesJSON + "{seq}"
 
 	// PathSource begins the paths of the pages of one source, before its name and the path that the

@@ -91,6 +91,9 @@ type State struct {
 
 	Steps bool // steps=1: the matches as a conversation
 
+	// Result (result) names the redrive whose returned messages Q lists by their numbers, so that the link can end with those.
+	Result string
+
 	// Among is the search among the values of an open name.
 	Among ValueSearch
 

@@ -106,7 +106,7 @@ func (d *Desk) listRulesOf(r *Request) listRules {
 		return listRules{redaction: r.Chosen.shadow.Redact, bodyLimit: r.Chosen.shadow.BodyLimit}
 	}
 	for _, j := range d.jobs {
-		if slices.Contains(j.Report.Entries, r.ID) {
+		if slices.Contains(j.Report.Entries, r.ID) || (j.Verb == Restore && j.restoredIDs[0] == r.ID) {
 			return j.listRules
 		}
 	}

@@ -41,7 +41,7 @@ func (d *Desk) planningAlready(r *Request, parts []SourcePart) (id string) {
 
 	for _, j := range d.jobs {
 		sameSources := slices.EqualFunc(j.Sources, parts, func(name string, part SourcePart) bool { return name == part.Source })
-		sameForm := (r.Asked != nil || r.ID != "") && j.restores == r.ID && maps.EqualFunc(j.Asked, r.Asked, slices.Equal)
+		sameForm := (r.Asked != nil || r.ID != "") && j.restoredIDs[0] == r.ID && maps.EqualFunc(j.Asked, r.Asked, slices.Equal)
 		if j.Stage == Planning && j.user == r.User && j.Verb == r.Verb && sameSources && sameForm {
 			return j.ID
 		}

@@ -46,6 +46,8 @@ type Job struct {
 	// Places and labels have an entry for each of Sources.
 	Places []source.Place
 	labels []string
+	// restoredIDs has the journal's id for each of Sources, if it is a restore.
+	restoredIDs []string
 	// Total, Summary, Targets and Rows are those of the first plan.
 	Total            int
 	Summary, Targets []string
@@ -79,6 +81,8 @@ type Job struct {
 	Confirmed bool
 	// LacksConsent says that a queue was not read, and would be with Request.ReadAccepted.
 	LacksConsent bool
+	// Forgotten says that only the journal still knows what came back of a redrive.
+	Forgotten bool
 }
 
 type job struct {
@@ -87,7 +91,6 @@ type job struct {
 	userName  string
 	anonymous bool
 	replaced  bool
-	restores  string             // the id in the journal
 	confirmed chan []source.Risk // what is accepted
 	stop      context.CancelFunc
 	listRules listRules
@@ -99,7 +102,6 @@ type job struct {
 func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	j := &job{user: r.User, userName: r.UserName, anonymous: r.Anonymous, confirmed: make(chan []source.Risk, 1), stop: stop, censor: r.censor}
 	j.listRules = r.listRules
-	j.restores = r.ID
 	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning, Asked: r.Asked}
 	if r.Filter != nil {
 		j.Conditions = r.Filter.Conjuncts()
@@ -107,6 +109,7 @@ func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	for _, part := range parts {
 		j.Sources = append(j.Sources, part.Source)
 		j.Places = append(j.Places, part.Place)
+		j.restoredIDs = append(j.restoredIDs, part.ID)
 		j.labels = append(j.labels, part.label())
 		j.Queues = append(j.Queues, actionplan.Tally{Label: part.Source})
 	}

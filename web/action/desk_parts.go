@@ -50,9 +50,14 @@ func (d *Desk) carryOut(ctx context.Context, r Request, parts []SourcePart, cons
 	return newRun(r, all, "").do(ctx)
 }
 
-// Undo returns the parts of a restore of the job.
+// Undo returns the parts of a restore of the job. For a restore, those are its own.
 func (j *Job) Undo() (parts []SourcePart) {
-	for i, id := range j.Report.Entries {
+	ids := j.Report.Entries
+	if j.Verb == Restore {
+		ids = j.restoredIDs
+	}
+
+	for i, id := range ids {
 		if id != "" {
 			parts = append(parts, SourcePart{Source: j.Sources[i], ID: id, Label: j.labels[i], Place: j.Places[i]})
 		}

@@ -22,6 +22,8 @@ const mostRemembered = 200_000
 type Returns struct {
 	// CameBack counts its messages that are or were in one of its queues again. Doubtful more may be.
 	CameBack, Doubtful int
+	// Unstored of CameBack were counted by the redrive itself, or before their queue was opened again, and were not found since.
+	Unstored int
 	// Others counts the remaining messages of those queues. Unread of them may have arrived since, and are not stored.
 	Others, Unread int
 	// Incomplete says that arrivals may have been missed besides those.
@@ -55,6 +57,7 @@ type returnWatch struct {
 	stayed     map[uint64]int32 // that have not been met yet
 	queues     map[string]*watchedQueue
 	doubtful   int
+	saved      map[string]int // the counts that the journal has, by its ids
 }
 
 type watchedQueue struct {
@@ -93,7 +96,18 @@ func (d *Desk) Returns(ctx context.Context, id string, open func(source string) 
 		r.LookedAt = time.Time{}
 	}
 	r.Elsewhere = j.censor.names(r.Elsewhere)
+	d.saveFigures(&ended, w)
 	return r, err
+}
+
+// saveFigures lets the counts outlast the explorer. An entry that a restore has locked gets its count at the next look.
+func (d *Desk) saveFigures(j *Job, w *returnWatch) {
+	for i, id := range j.Report.Entries {
+		count := w.sent.cameBack[j.Sources[i]]
+		if id != "" && count > w.saved[id] && saveCameBack(onDisk(d.Journal), id, count) == nil {
+			w.saved[id] = count
+		}
+	}
 }
 
 // redrivesAfter returns a recognizer for each redrive that has begun later.
@@ -120,7 +134,7 @@ func (d *Desk) remember(ended *job, sent *sentRecord) {
 		return
 	}
 	sent.shadow = sources.Batch{}
-	ended.watch = &returnWatch{sent: sent}
+	ended.watch = &returnWatch{sent: sent, saved: map[string]int{}}
 
 	total := 0
 	for _, j := range slices.Backward(d.jobs) {
@@ -130,6 +144,7 @@ func (d *Desk) remember(ended *job, sent *sentRecord) {
 		total += len(j.watch.sent.signatures) + len(j.watch.sent.stayed)
 		if total > mostRemembered && j != ended {
 			j.watch = nil
+			j.Forgotten = true
 		}
 	}
 }
@@ -164,8 +179,13 @@ func (l *returnLook) at(ctx context.Context, queues []QueueReturns) (*Returns, e
 		}
 	}
 
-	for _, q := range l.queues {
-		r.CameBack += len(q.seqs)
+	for name, q := range l.queues {
+		l.sent.cameBack[name] = max(l.sent.cameBack[name], len(q.seqs))
+		r.Unstored -= len(q.seqs)
+	}
+	for _, count := range l.sent.cameBack {
+		r.CameBack += count
+		r.Unstored += count
 	}
 	for _, unmet := range l.stayed {
 		r.Unread = max(r.Unread-int(unmet), 0)

@@ -29,29 +29,29 @@ func ParseEdits(sets, unset []string) (e Edits, err error) {
 	for _, text := range sets {
 		one, err := headeredit.ParseSet(text)
 		if err != nil {
-			return e, UsageError(err.Error())
+			return e, InvalidOption("set", err.Error())
 		}
 		if slices.ContainsFunc(e.list, one.SamePath) {
-			return e, UsageError(fmt.Sprintf("header %s is changed twice", one.Name))
+			return e, InvalidOption("set", fmt.Sprintf("header %s is changed twice", one.Name))
 		}
 		e.list = append(e.list, one)
 	}
 	for _, name := range unset {
 		if property, ok := strings.CutPrefix(name, "$"); ok {
 			if wire.FlagOf(property) == 0 || property == "headers" {
-				return e, UsageError(name + " is not a property that can be removed")
+				return e, InvalidOption("unset", name+" is not a property that can be removed")
 			}
 			e.properties = append(e.properties, property)
 			continue
 		}
 		one := headeredit.Edit{Kind: headeredit.Unset, Name: name}
 		if one.Path, err = headeredit.ParseName(name); err != nil {
-			return e, UsageError(err.Error())
+			return e, InvalidOption("unset", err.Error())
 		}
 		if i := slices.IndexFunc(e.list, one.SamePath); i < 0 {
 			e.list = append(e.list, one)
 		} else if e.list[i].Kind != headeredit.Unset {
-			return e, UsageError(fmt.Sprintf("header %s is changed twice", name))
+			return e, InvalidOption("unset", fmt.Sprintf("header %s is changed twice", name))
 		}
 	}
 	return e, nil

@@ -140,12 +140,20 @@ func (r room) limited() bool { return r != room{math.MaxInt64, math.MaxInt64} }
 func (t *target) noRoom() string {
 	switch {
 	case t.facts.Missing:
-		return fmt.Sprintf("queue %q does not exist", t.queue)
+		return DoesNotExist("queue", t.queue)
 	case t.facts.UsageUnknown:
 		return fmt.Sprintf("queue %q drops messages at its length limit, and how much of that is used could not be learned; "+
 			"that takes the management API's statistics, or an empty queue", t.queue)
 	}
 	return fmt.Sprintf("queue %q would exceed its length limit", t.queue)
+}
+
+// DoesNotExist says that of a queue or an exchange. A name may have a space at its end, but that is easy to overlook.
+func DoesNotExist(kind, name string) string {
+	if name != strings.TrimSpace(name) {
+		return fmt.Sprintf("the name has a space at its start or end, and %s %q does not exist", kind, name)
+	}
+	return fmt.Sprintf("%s %q does not exist", kind, name)
 }
 
 // risks names the ways in which the queue can drop what is sent to it.

@@ -111,6 +111,11 @@ func (q *queueRun) release(ctx context.Context, err error) error {
 		count.whileHeld = q.depth(ctx, q.Queue)
 	}
 
+	if redriven {
+		q.record.CameBack.raise(int(count.cameBack.returned))
+		q.sent.cameBack[q.part.Name] = q.record.CameBack.Count
+	}
+
 	err = h.end(err)
 	count.intact = orderly(err) || h.acked == 0
 	miscounted := count.run(ctx)

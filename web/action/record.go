@@ -42,6 +42,8 @@ type Record struct {
 	Causes  []string `json:"causes,omitempty"`
 	// Taken has the messages that it has acted on, by the id of their cause. A crash and earlier releases leave none.
 	Taken map[string]Taken `json:"taken,omitempty"`
+	// CameBack is the latest count of its redriven messages that have failed again. It is zero until one was seen.
+	CameBack Figure `json:"came_back,omitzero"`
 	// Skipped says which messages its plan has left in their queues on purpose, such as copies.
 	Skipped []string `json:"skipped,omitempty"`
 	// Lost has the lines of the originals that may have missed their target because a binding was removed, in order.
@@ -61,6 +63,22 @@ type Taken struct {
 	First time.Time `json:"first"`
 }
 
+// Figure is a count, with the time at which it was reached.
+type Figure struct {
+	Count int       `json:"count"`
+	At    time.Time `json:"at"`
+}
+
+// raise reports whether a count is higher. A lower one has only lost sight of messages.
+func (f *Figure) raise(count int) bool {
+	if count <= f.Count {
+		return false
+	}
+
+	*f = Figure{count, time.Now()}
+	return true
+}
+
 // Result is the outcome of an action, or of restoring it.
 type Result struct {
 	Verb   Verb      `json:"verb"`
@@ -70,6 +88,8 @@ type Result struct {
 	Failed int       `json:"failed"`
 	Lines  []string  `json:"lines,omitempty"`
 	Error  string    `json:"error,omitempty"`
+	// Certain says that despite Error it is known what was published and removed, as after a stop on request.
+	Certain bool `json:"certain,omitempty"`
 	// UserName is a readable name, if User is an opaque id.
 	UserName string `json:"user_name,omitempty"`
 	// Job is as in Record.

@@ -58,6 +58,19 @@ func markFinished(j journal.Journal, ids []string) (err error) {
 	return err
 }
 
+func saveCameBack(j journal.Journal, id string, count int) error {
+	e, r, err := openRecord(j, id)
+	if err != nil {
+		return err
+	}
+	defer e.Close()
+
+	if !r.CameBack.raise(count) {
+		return nil
+	}
+	return e.Save(&r)
+}
+
 func listRecords(j journal.Journal) (records []Record, err error) {
 	ids, err := j.IDs()
 	for _, id := range ids {

@@ -126,7 +126,7 @@ func (q *queueRun) addRestoreNotes(p *queuePlan, planned int) {
 	if planned > 0 && r.Verb != Delete {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("The messages that were %s also remain where they were sent.", r.Verb.past()))
 	}
-	if result := r.ownResult(); planned > 0 && (result == nil || result.Error != "") {
+	if result := r.ownResult(); planned > 0 && (result == nil || (result.Error != "" && !result.Certain)) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("The action did not finish, so the last %s that it took may still be in the queue too.",
 			plural.Of(maxInFlight, "message")))
 	}

@@ -32,6 +32,8 @@ type sentRecord struct {
 
 	// counts has the last count of each queue, by the name of its part.
 	counts map[string]queueCount
+	// cameBack has the most messages that were ever seen back in each queue. After the run, a returnWatch guards it.
+	cameBack map[string]int
 
 	shadow sources.Batch
 }
@@ -44,6 +46,7 @@ type queueCount struct {
 func newSentRecord(r *Request) *sentRecord {
 	s := &sentRecord{shadow: sources.Batch{BodyLimit: r.listRules.bodyLimit, Redact: r.listRules.redaction}}
 	s.counts = map[string]queueCount{}
+	s.cameBack = map[string]int{}
 	if r.onPage {
 		s.stayed = map[uint64]int32{}
 	}

@@ -237,6 +237,7 @@ func (q *queueRun) result() Result {
 	}
 	if q.err != nil {
 		result.Error = q.err.Error()
+		result.Certain = q.certain()
 	}
 	return result
 }

@@ -20,6 +20,8 @@ type Report struct {
 	Done, Failed int
 	// Partial says that there may be more to do, because not all was read or the action was stopped.
 	Partial bool
+	// Stopped says that it has ended early, on request or as a precaution.
+	Stopped bool
 	// ReadyOnly says that nothing could tell whether another client holds more messages of the queue.
 	ReadyOnly bool
 	// Queues is the report as data, for each part.
@@ -132,6 +134,7 @@ func (r *Report) endedBy(ctx context.Context, err error, rest *actionplan.Rest) 
 		err = errors.New("stopped on request")
 	}
 	r.Partial = true
+	r.Stopped = true
 	r.Rest = rest
 	r.Lines = append(r.Lines, fmt.Sprintf("The action was %v. %s", err, howToGoOn(rest)))
 	return nil

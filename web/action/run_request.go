@@ -144,11 +144,25 @@ type UsageError string
 
 func (e UsageError) Error() string { return string(e) }
 
+// OptionError is a UsageError about one option.
+type OptionError struct {
+	// Option is the name of its field in a form, such as trial_wait.
+	Option string
+	Err    error
+}
+
+func (e *OptionError) Error() string { return e.Err.Error() }
+
+func (e *OptionError) Unwrap() error { return e.Err }
+
+// InvalidOption returns an OptionError.
+func InvalidOption(option, why string) error { return &OptionError{option, UsageError(why)} }
+
 // SetLimit takes a limit that the user has given. It refuses 0, which a script's computed count can be, and which
 // would take every message.
 func (r *Request) SetLimit(n int) error {
 	if n < 1 {
-		return UsageError("the limit must be at least 1; leave it out to act on every selected message")
+		return InvalidOption("limit", "the limit must be at least 1; leave it out to act on every selected message")
 	}
 	r.Limit = n
 	return nil
@@ -157,17 +171,17 @@ func (r *Request) SetLimit(n int) error {
 func (r *Request) check() error {
 	switch {
 	case r.Rate < 0:
-		return UsageError("the rate must not be negative")
+		return InvalidOption("rate", "the rate must not be negative")
 	case r.Trial < 0 || r.Trial > actionplan.MaxNames || (r.Trial > 0 && r.Verb != Redrive):
 		return UsageError(fmt.Sprintf("only a redrive can have a trial, of 1 to %d messages", actionplan.MaxNames))
 	case r.TrialWait < 0 || r.TrialWait > maxTrialWait:
-		return UsageError(fmt.Sprintf("a trial waits for up to %s", maxTrialWait))
+		return InvalidOption("trial_wait", fmt.Sprintf("a trial waits for up to %s", maxTrialWait))
 	case r.Verb == Move && r.To == "":
-		return UsageError("move needs the name of a target queue")
+		return InvalidOption("to", "move needs the name of a target queue")
 	case len(r.To) > 255:
-		return UsageError("a queue name is limited to 255 bytes")
+		return InvalidOption("to", "a queue name is limited to 255 bytes")
 	case r.To != "" && r.To == r.Queue:
-		return UsageError("the target is the queue that the messages are in")
+		return InvalidOption("to", "the target is the queue that the messages are in")
 	case !slices.Contains([]Verb{Redrive, Move, Delete, Restore}, r.Verb):
 		return UsageError("the action must be redrive, move or delete")
 	}

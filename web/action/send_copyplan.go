@@ -112,7 +112,7 @@ func (r *Resend) findQueues(ctx context.Context, l *lookup) {
 	case listed.Copy || strings.HasPrefix(queue, routing.CopyPrefix):
 		r.Refusal = fmt.Sprintf("queue %q is a temporary queue of headerglass", queue)
 	case exists == no && to.ToQueue:
-		r.Refusal = fmt.Sprintf("queue %q does not exist", queue)
+		r.Refusal = DoesNotExist("queue", queue)
 	case exists == yes || to.ToQueue:
 		r.Queues = []string{queue}
 	case exists == unknown:
@@ -122,7 +122,7 @@ func (r *Resend) findQueues(ctx context.Context, l *lookup) {
 
 func (r *Resend) route(model *routing.Model) {
 	if _, exists := model.Exchange(r.to.Exchange); exists == no {
-		r.Refusal = fmt.Sprintf("exchange %q does not exist", r.to.Exchange)
+		r.Refusal = DoesNotExist("exchange", r.to.Exchange)
 		return
 	}
 

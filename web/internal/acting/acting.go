@@ -73,7 +73,7 @@ func Step(
 			id, err = planRestore(ctx, desk, req.View, r, form.Get("journal"))
 			break
 		}
-		if job.Report.ID == "" {
+		if len(job.Undo()) == 0 {
 			return job, action.ErrNoJob
 		}
 		respond.Pause(ctx)

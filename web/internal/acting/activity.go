@@ -34,6 +34,7 @@ func DescribeActivity(journal string, v sources.View, causeTitle func(id string)
 		entry := actions.Entry{
 			ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Queue: r.Queue, Host: r.Place().HostLabel(),
 			Started: r.Started, Planned: r.Planned, Details: details(&r, &causes, redacts), Targets: targets(&r, redacts),
+			Place: r.Place(), CameBack: r.CameBack.Count, CountedAt: r.CameBack.At,
 		}
 		entry.Done, entry.Restored, _ = action.Counts(journal, r.ID) // without its log it has nothing to restore
 		_, entry.Reachable = sourceFor(open, &r)

@@ -20,8 +20,10 @@ func DescribeJob(j *action.Job) actions.Job {
 	if j.OthersOffered {
 		offer = actions.Offer{URL: url.Values(j.Asked).Get(selectionField), Count: j.Others}
 	}
-	if rest := j.Total - j.Report.Done; j.Stage == action.Ended && j.Tried > 0 && j.Report.Done == j.Tried && rest > 0 {
-		offer = actions.Offer{URL: url.Values(j.Asked).Get(selectionField), Count: rest, AfterTrial: true}
+
+	rest := j.Total - j.Report.Done
+	if j.Report.Done > 0 && rest > 0 && (j.Report.Done == j.Tried || j.Report.Stopped) {
+		offer = actions.Offer{URL: url.Values(j.Asked).Get(selectionField), Count: rest, Unsent: true}
 	}
 
 	return actions.Job{

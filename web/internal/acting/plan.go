@@ -247,7 +247,7 @@ func readOptions(r *action.Request, form url.Values) (err error) {
 		return err
 	}
 	if r.Rate, err = strconv.ParseFloat(field("rate"), 64); err != nil || math.IsNaN(r.Rate) || math.IsInf(r.Rate, 0) {
-		return action.UsageError("the rate must be a number of messages a second")
+		return action.InvalidOption("rate", "the rate must be a number of messages a second")
 	}
 	if r.Verb != action.Redrive {
 		return nil
@@ -259,7 +259,7 @@ func readOptions(r *action.Request, form url.Values) (err error) {
 		return action.UsageError("trial must be a number of messages")
 	}
 	if r.TrialWait, err = time.ParseDuration(field("trial_wait")); err != nil {
-		return action.UsageError(`"Watch the trial for" must be a duration, such as 30s`)
+		return action.InvalidOption("trial_wait", `"Watch the trial for" must be a duration, such as 30s`)
 	}
 	return nil
 }
@@ -270,7 +270,7 @@ func readLimit(r *action.Request, text string) error {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil {
-		return action.UsageError("the limit must be a number of messages, such as 1000")
+		return action.InvalidOption("limit", "the limit must be a number of messages, such as 1000")
 	}
 	return r.SetLimit(n)
 }

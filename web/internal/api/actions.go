@@ -67,7 +67,8 @@ func WriteActions(w http.ResponseWriter, token string, jobs []action.Job, return
 
 	var found *actionReturns
 	if r := returns; r != nil {
-		found = &actionReturns{CameBack: r.CameBack, Doubtful: r.Doubtful, Unread: r.Unread, Remaining: r.Others, Complete: !r.Incomplete}
+		found = &actionReturns{CameBack: r.CameBack, Doubtful: r.Doubtful, Unread: r.Unread, Remaining: r.Others}
+		found.Complete = !r.Incomplete && r.Unstored == 0
 	}
 
 	return Write(w, &actionList{token, convert(jobs, func(j action.Job) actionJob {
