@@ -136,7 +136,7 @@ func (r *guideReader) showCheckout() {
 	sharedNode.Node(r.t).TraceOn(r.t, r.url[strings.LastIndex(r.url, "/")+1:])
 	eventual(r.t, "the firehose is copied", func() bool {
 		list := getJSON[struct{ Sources []struct{ State, Notes any } }](r.t, r.site+"/api/sources")
-		return fmt.Sprint(list.Sources) == "[{consuming []}]"
+		return fmt.Sprint(list.Sources) == "[{consuming [Dead-lettering through the default exchange is unseen.]}]"
 	})
 	r.placeOrders(orders)
 
