@@ -114,7 +114,7 @@ async function tick() {
     if (list.left && list.hasEarlyBar) await fetchBar();
     renewExports();
   } catch (error) {
-    if (error.name !== "AbortError") pause = retryMs; // otherwise another list has come
+    if (/** @type {Error} */ (error).name !== "AbortError") pause = retryMs; // otherwise another list has come
   } finally {
     setTimeout(tick, pause);
   }

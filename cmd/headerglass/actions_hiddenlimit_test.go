@@ -194,7 +194,7 @@ func TestNodeARedriveOutrunsAWorkerUntilADeadLetterArrives(t *testing.T) {
 
 			said := a.act(exitOK, "redrive", "--queue|dlq|--all|--management|off", "300 messages redriven")
 			handled := finish()
-			if strings.Contains(said, "pace") || (limit == 0 && handled > failed/2) {
+			if strings.Contains(said, "went at the pace") != (limit > 0) || (limit == 0 && handled > failed/2) {
 				t.Errorf("the worker has handled %d jobs meanwhile: %s", handled, said)
 			}
 			eventual(t, "every job is somewhere", func() bool { return a.waitingIn(t, "jobs")+a.waitingIn(t, "dlq")+handled == failed })

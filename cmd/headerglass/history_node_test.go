@@ -211,7 +211,7 @@ func tailExpires(t *testing.T, node *rabbittest.Node) {
 	eventual(t, "all have expired", func() bool {
 		return getJSON[struct{ History struct{ Dropped int } }](t, site+"/api/status").History.Dropped == 10
 	})
-	eventually.Equal(t, hangTimeout, "none is shown", func() int { return len(get(t, site+"/export.jsonl", http.StatusOK)) }, 0)
+	eventually.Equal(t, hangTimeout, "none is shown", func() int { return strings.Count(pageText(t, site+"/export.jsonl"), `"seq"`) }, 0)
 	get(t, site+"/", http.StatusOK)
 	end()
 	expectCounts(t, p.dir, 0)

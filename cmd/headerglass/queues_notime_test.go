@@ -67,7 +67,7 @@ func expectNoTime(t *testing.T, site, path string, want int) (page string) {
 		return strings.TrimSpace(inPage(page, `class="no-time"[^>]*>(.*?)</a>`))
 	}
 	eventually.Value(t, hangTimeout, fmt.Sprint(path, " has ", want, " without a time"), says, func(text string) bool {
-		return text == fmt.Sprint(want, " have no time")
+		return text == fmt.Sprint(want, " have no time but that of reading")
 	})
 
 	if got := awaitInPage(t, site+inPage(page, `class="no-time" href="(.*?)"`), listTotal)[0][1]; got != fmt.Sprint(want) {

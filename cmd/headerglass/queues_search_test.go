@@ -188,7 +188,8 @@ func TestNodeSearchNamesAQueueThatHasChangedSinceItsRead(t *testing.T) {
 	a := startActing(t, sharedNode.Node(t))
 	const each = 3
 	a.fill(t, "invoices", false, nil, each)
-	site, end := startPicking(t, a.url, "--management", a.management)
+	// Otherwise the second read asks first if the statistics have shown the worker by then.
+	site, end := startPicking(t, a.url, "--management", a.management, "--accept", "shared-queue")
 	const search = "?q=i+%3E%3D+0"
 
 	var page string
@@ -223,7 +224,9 @@ func TestNodeSearchNamesAQueueThatHasChangedSinceItsRead(t *testing.T) {
 
 	var clicks sync.WaitGroup
 	for range 2 {
-		clicks.Go(func() { postForm(t, site+"/queues/unopened"+search, url.Values{"token": {token}, "again": {"invoices"}}) })
+		clicks.Go(func() {
+			postForm(t, site+"/queues/unopened"+search, url.Values{"token": {token}, "again": {"invoices"}})
+		})
 	}
 	clicks.Wait()
 	awaitSearch(`3 rows () ""`)

@@ -36,10 +36,11 @@ func (b *blanker) repeatsBelow(name []byte, mode walkMode) repeatMode {
 }
 
 // framesTrace reports whether a field of a wrapper is the address of its message, or holds its properties or headers. A
-// pattern such as *key* or * takes those from no other message either.
+// pattern such as *key* or * takes those from no other message either, so only their very names do.
 func (b *blanker) framesTrace(name []byte, mode walkMode) bool {
+	isName := func(pattern glob) bool { return slices.Equal(pattern, glob(string(name))) }
 	switch {
-	case !b.traced || b.release != thisRelease:
+	case !b.traced || b.release != thisRelease || slices.ContainsFunc(b.headers, isName):
 		return false
 	case mode.top:
 		return slices.Contains([]string{"exchange_name", "routing_keys", "properties"}, string(name))

@@ -21,10 +21,10 @@ func TestNodeCompatRouterSendsThroughSeveralExchanges(t *testing.T) {
 		more  bool
 	}{
 		"one leads nowhere": {third: "amq.direct", left: 60, fates: func(index int) routereport.Fate {
-			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Refused}[index%3]
+			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Returned}[index%3]
 		}},
 		"in shared writes": {third: "amq.direct", left: 60, more: true, fates: func(index int) routereport.Fate {
-			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Refused}[index%3]
+			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Returned}[index%3]
 		}},
 		"one is missing": {third: "gone", err: `exchange "gone"`, left: 2, fates: func(index int) routereport.Fate {
 			return []routereport.Fate{routereport.Confirmed, routereport.Confirmed, routereport.Unanswered, routereport.Unsent}[min(index, 3)]

@@ -29,7 +29,7 @@ func published(t *testing.T, cfg Config, messages ...Publication) ([]routereport
 	err = p.Publish(t.Context(), slices.Values(messages), func(o routereport.Outcome) { outcomes = append(outcomes, o) })
 	slices.SortFunc(outcomes, func(a, b routereport.Outcome) int { return a.Index - b.Index })
 	for i, o := range outcomes {
-		if o.Index != i || o.Fate == 0 {
+		if o.Index != i || (o.Fate == routereport.Unanswered && o.Reason == "") {
 			t.Errorf("outcome %d is %+v", i, o)
 		}
 	}

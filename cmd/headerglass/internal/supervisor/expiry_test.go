@@ -43,6 +43,7 @@ func TestAFollowedQueueResumesAfterItsTime(t *testing.T) {
 	})
 	check(err)
 	defer m.release()
+	m.shownUntil = func() time.Time { return time.Time{} }
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- m.readUntilDone(ctx) }()
