@@ -97,7 +97,7 @@ func TestAUniqueMessageIDJoinsARepublishedMessage(t *testing.T) {
 }
 
 func TestWithoutATraceIDOtherIDsAreOffered(t *testing.T) {
-	ids := []string{"x-request-id", "r-17", "paid", "yes"}
+	ids := []string{"x-request-id", "r-17", "paid", "yes", "tenantId", "7"}
 	f := newTalk(t, archive.Config{},
 		published{at: 0, key: "pricing", correlation: "9d76b3c1-2e2a", replyTo: "ann", headers: ids, body: "a"},
 		published{at: 1, key: "tax", correlation: "51c0e7aa-90b4", replyTo: "bob", headers: ids, body: "b"},
@@ -107,10 +107,10 @@ func TestWithoutATraceIDOtherIDsAreOffered(t *testing.T) {
 	)
 
 	page, _ := f.follow("/s/orders/m/4")
-	page.wantText("nested calls cannot be found", "Follow another id instead")
+	page.wantText("nested calls cannot be found", "Follow another id instead", "</a> or")
 	offer := find(find(page.html(), "id", "untraced"), "title", "x-request-id = 'r-17'")
 	if offer == nil || strings.Contains(string(page.body), "paid = ") {
-		t.Fatal("the page does not offer just x-request-id")
+		t.Fatal("the page does not offer x-request-id, or offers what is no id")
 	}
 
 	href, _ := attr(offer, "href")
