@@ -171,13 +171,11 @@ func (j *trafficJourney) watchCopies() {
 	})
 	j.awaitRows()
 
-	j.press("#why summary", "")
-	j.reads("#why", "rabbitmqctl trace_on -p")
 	j.picture("copies")
 }
 
 func (j *trafficJourney) watchFirehose() {
-	j.broker.node.TraceOn(j.t, j.broker.vhost)
+	j.press("#situation button", "Switch tracing on")
 	j.Await("nothing is left out", `$("#situation")`, "null")
 
 	j.rows = append(j.rows, j.order("C-3")...)
