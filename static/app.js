@@ -231,7 +231,7 @@ if ($("#live")) import("./restart.js");
 if ($(".range [name=from]")) import("./timerange.js");
 if ($("#inspector")) import("./pagekeys.js");
 if (root.dataset.heartbeat) import("./heartbeat.js");
-if ($("#tracing")) import("./tracing.js");
+if ($("#tracing-notice")) import("./tracing.js");
 eachList(() => $("#search") && import("./onward.js"));
 eachList(() => $("#q[data-long]") && import("./longfilter.js"));
 if ($("#choice") || sessionStorage.getItem("headerglass-marks")?.length > 2) choice(); // more than []

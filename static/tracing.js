@@ -9,7 +9,7 @@ const visibleMs = 2000;
 const hiddenMs = 50000; // a hidden tab's timers run once a minute
 const timeoutMs = 30000;
 
-const url = `${$("#tracing").dataset.url}?page=${crypto.getRandomValues(new Uint32Array(2)).join("-")}`;
+const url = `${$("#tracing-notice").dataset.url}?page=${crypto.getRandomValues(new Uint32Array(2)).join("-")}`;
 let dueAt = 0;
 let refused = false;
 
@@ -22,8 +22,8 @@ async function report() {
     const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
     refused = response.status === 401; // repeated failures would lock the user out
     const page = new DOMParser().parseFromString(await response.text(), "text/html");
-    const notice = page.getElementById("tracing");
-    if (response.ok && notice) morph($("#tracing"), notice);
+    const notice = page.getElementById("tracing-notice");
+    if (response.ok && notice) morph($("#tracing-notice"), notice);
   } catch {
     // pulse.js tells of an outage
   }

@@ -79,7 +79,7 @@ func (j *listJourney) awaitLoad() {
 // hasScripts is true once the scripts have come that a page fetches after its start. An outage before that would fail
 // their imports, which the browser reports as errors.
 const hasScripts = `[
-	"pulse", "drop", $("html[data-heartbeat]") && "heartbeat", $("#tracing") && "tracing", $("#inspector") && "pagekeys",
+	"pulse", "drop", $("html[data-heartbeat]") && "heartbeat", $("#tracing-notice") && "tracing", $("#inspector") && "pagekeys",
 	...($("#rows") ? ["columns", "alike", "exports", "facets", "ranking", "lines", "newtab", "standing", "restart", "timerange"] : []),
 ].every((name) => !name || performance.getEntriesByType("resource").some((r) => r.name.includes("/" + name + ".")))`
 

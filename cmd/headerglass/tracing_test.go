@@ -454,13 +454,13 @@ func TestNodeEveryPageFollowsOurTracing(t *testing.T) {
 		p.runScript(`window.loadedAt = location.href`)
 		page.press("trace-on", http.StatusOK)
 		v.sendOne(page)
-		p.reads("#tracing", tracingNotice)
+		p.reads("#tracing-notice", tracingNotice)
 		address := eval[string](t, p.ctx, `window.loadedAt`)
 		p.fitsPhoneAndDesktop("tracing-" + string(rune('a'+i)))
 		browsertest.Axe(t, p.ctx, "the notice of tracing")
 
 		p.hit("Stop tracing")
-		p.awaitTrue("the page is back", `!window.loadedAt && document.querySelector("#tracing")?.hidden === true`)
+		p.awaitTrue("the page is back", `!window.loadedAt && document.querySelector("#tracing-notice")?.hidden === true`)
 		if got := eval[string](t, p.ctx, `location.href`); got != address {
 			t.Errorf("Stop tracing leads from %s to %s", address, got)
 		}
@@ -469,7 +469,7 @@ func TestNodeEveryPageFollowsOurTracing(t *testing.T) {
 
 	page.awaitOffer()
 	page.press("trace-on", http.StatusOK)
-	p.reads("#tracing", tracingNotice)
+	p.reads("#tracing-notice", tracingNotice)
 	do(t, p.ctx, "close the page", navigate("about:blank"))
 	eventual(t, "tracing ends after the last page", func() bool { return v.puts.Load() == 8 })
 }

@@ -659,6 +659,16 @@ const acting = [
     holds: (_, now, { label }) => !$$("#opened button").some((button) => button.ariaLabel === label),
   },
   {
+    name: "a queue that a search names", selector: "#left-out .named a", changes: ["queue", "filter"],
+    does: "the page of that queue, or the question before it is read",
+    holds: (_, now) => now.queue || $("form.ask"),
+  },
+  {
+    name: "choose a queue to search", selector: ".choice-table [type=checkbox]", context: (box) => [box.value, box.checked],
+    does: "the opposite state of its box",
+    holds: (_, __, { context: [value, was] }) => $$(".choice-table [type=checkbox]").find((box) => box.value === value).checked !== was,
+  },
+  {
     name: "search for messages", selector: "#search-messages", changes: ["queue", "filter"],
     does: "the search in all queues",
     holds: (_, now) => now.page === "list" && now.filter && now.queue === "",
