@@ -110,7 +110,7 @@ func TestWithoutATraceIDOtherIDsAreOffered(t *testing.T) {
 	page.wantText("nested calls cannot be found", "Follow another id instead", "</a> or")
 	offer := find(find(page.html(), "id", "untraced"), "title", "x-request-id = 'r-17'")
 	if offer == nil || strings.Contains(string(page.body), "paid = ") {
-		t.Fatal("the page does not offer x-request-id, or offers what is no id")
+		t.Fatal("the page does not offer x-request-id, or offers a header that is not an id")
 	}
 
 	href, _ := attr(offer, "href")
