@@ -19,13 +19,19 @@ const live = $("#live");
 /** @param {Document} page */
 const leftIn = (page) => $("#broker", page)?.dataset.left ?? "";
 
+/**
+ * What the offer of those that left and the exports depend on. A list stops hiding them while its queue is in use.
+ * @param {Document} page
+ */
+const barStateOf = (page) => `${Boolean(leftIn(page))} ${Boolean($("#broker[data-hides-left]", page))}`;
+
 const list = perList(() => ({
   /** How many stored messages had left when the rows in `checked` were asked about. */
   left: "",
   /** @type {WeakSet<Element>} */
   checked: new WeakSet(),
-  /** The bar was rendered before any message had left, so it neither offers them nor keeps them out of exports. */
-  hasEarlyBar: !$("#with-left"),
+  /** The state that the bar was rendered in. */
+  bar: barStateOf(document),
   /** @type {Element | null} the Export menu that is to replace the one that is shown */
   exports: null,
 }));
@@ -77,11 +83,12 @@ async function fetchBar() {
   url.search ||= "view=list"; // the bare URL may lead to Failures
   if (live.dataset.layout) url.searchParams.set("layout", live.dataset.layout);
   const page = new DOMParser().parseFromString(await ask(url), "text/html");
-  list.hasEarlyBar = false;
+  if (barStateOf(page) !== barStateOf(document)) throw new Error("the status is behind");
+  list.bar = barStateOf(page);
 
   const offer = $("#with-left", page);
-  if (!offer) return;
-  $(".bar .said").insertBefore(offer.parentElement, $(".bar .said > .chips"));
+  $("#with-left")?.parentElement.remove();
+  if (offer) $(".bar .said").insertBefore(offer.parentElement, $(".bar .said > .chips"));
   list.exports = $(".files", page);
 }
 
@@ -111,7 +118,7 @@ async function tick() {
 
     await markRows();
     sayInTotal();
-    if (list.left && list.hasEarlyBar) await fetchBar();
+    if (list.bar !== barStateOf(document)) await fetchBar();
     renewExports();
   } catch (error) {
     if (/** @type {Error} */ (error).name !== "AbortError") pause = retryMs; // otherwise another list has come

@@ -295,10 +295,12 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	st := page.status
 	var buf bytes.Buffer
 	v := req.View.Now()
+	req.View = v   // that of a live feed has no messages
+	hideLeft(&req) // the first messages may have left since the feed began
 	frame := shell.Frame{
 		Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now,
 		NoFailures: s.failed.None(v), OpensExchanges: s.opensExchangesOf(v), Queues: s.cfg.Queues != nil,
-		ListIsEmpty: v.Kept() == 0 && !req.Steps,
+		ListIsEmpty: v.Kept() == 0 && !req.Steps, HidesLeft: req.HidesLeft,
 	}
 	frame.Holds = acting.Holds(s.cfg.Actions, v, s.base)
 	rights := shell.WithRights(ctx, page.key.rights)
@@ -314,8 +316,6 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		return st, err
 	}
 	st.Sources = buf.String()
-	req.View = v   // that of a live feed has no messages
-	hideLeft(&req) // the first messages may have left since the feed began
 	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != "" || req.Find != "" || listsBody(&req)
 	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows

@@ -143,7 +143,7 @@ func (c *liveCounts) stateOf(req params.Request) string {
 	}
 
 	status := req.View.Status()
-	return fmt.Sprint(req.View.End(), req.View.Kept(), status.Left, status.ReadAt.Unix(), status.Notes)
+	return fmt.Sprint(req.View.End(), req.View.Kept(), status.Left, req.HidesLeft, status.ReadAt.Unix(), status.Notes)
 }
 
 // pauseAfter returns how long after the start of a count the next one may start, if it has a page's whole share.

@@ -84,7 +84,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	ctx := r.Context()
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
-	p.Bar = listing.QueryBar{Query: req.Q, Run: s.runOf(&req), Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
+	p.Bar = listing.QueryBar{Query: req.Q, Run: s.runOf(&req), Started: s.started, Acts: acting.Offered(req.View)}
 	p.Bar.Reading = otherReading(ctx, &req)
 	p.List = listing.List{
 		Total: p.Broker.Kept.Messages, Last: req.CursorAbove(req.View.End()), Sourced: req.Together,

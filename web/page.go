@@ -35,6 +35,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 		Qualifier:          req.View.Qualifier(),
 		OpensExchanges:     s.opensExchangesOf(req.View),
 		NoFailures:         s.failed.None(req.View),
+		HidesLeft:          req.HidesLeft,
 		Holds:              acting.Holds(s.cfg.Actions, req.View, s.base),
 
 		Tracing:   s.tracingNotice(),

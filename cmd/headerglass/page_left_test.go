@@ -41,13 +41,24 @@ func (q *takenQueue) takeSome(t *testing.T, site string, chosen func(position in
 	noError(t, q.ch.Nack(0, true, true))
 	q.waiting -= taken
 
-	// The explorer would read again by itself after half a minute. Another user asks for that now.
+	q.readAsUnused(t, site)
+	return taken
+}
+
+// readAsUnused has another user say that no application uses the queue, and ask for a read. The explorer would take our
+// gets for a worker's as soon as the statistics report them, and read again only after half a minute.
+func (q *takenQueue) readAsUnused(t *testing.T, site string) {
+	t.Helper()
 	token := regexp.MustCompile(`name="token" value="([^"]+)"`).FindSubmatch(get(t, site+"/?view=list", http.StatusOK))[1]
+	ask := func(action source.PeekAction) {
+		postForm(t, site+"/queues", url.Values{"token": {string(token)}, "do": {string(action)}})
+	}
+
+	ask(source.MarkUnused)
 	eventually.Equal(t, hangTimeout, "the messages in the queue", func() int {
-		postForm(t, site+"/queues", url.Values{"token": {string(token)}, "do": {string(source.ReadBacklog)}})
+		ask(source.ReadBacklog)
 		return getJSON[struct{ Count int }](t, site+"/api/count?q=%24left%3Dfalse").Count
 	}, q.waiting)
-	return taken
 }
 
 func TestNodeRowsThatHaveLeftStayAndAreCounted(t *testing.T) {
@@ -82,4 +93,21 @@ func TestNodeRowsThatHaveLeftStayAndAreCounted(t *testing.T) {
 	user.click("Hide those that left")
 	user.awaitRows(15)
 	user.awaitTrue("the total is its rows", total+` === "15 of 360 messages"`)
+
+	// The list of a queue in use shows its traffic, which includes what has left.
+	noError(t, queue.ch.Qos(1, 0, false))
+	_, err := queue.ch.Consume("dlq", "worker", false, false, false, false, nil)
+	noError(t, err)
+	eventual(t, "the queue is in use", func() bool {
+		return getJSON[struct{ Mode string }](t, site+"/api/status").Mode == "copy"
+	})
+	user.open("/?q=" + url.QueryEscape("i < 20"))
+	user.awaitTrue("the total includes them", total+` === "20 of 360 messages 5 rows here have left the queue"`)
+
+	noError(t, queue.ch.Cancel("worker", false))
+	noError(t, queue.ch.Nack(0, true, true))
+	queue.readAsUnused(t, site)
+	user.awaitTrue("the total counts them apart", total+` === "15 of 360 messages 5 rows here have left the queue"`)
+	user.reads("#with-left", "Include those that left")
+	user.awaitTrue("exports leave them out", `document.querySelector(".files li a").href.includes("and=%24left")`)
 }

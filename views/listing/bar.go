@@ -32,8 +32,6 @@ type QueryBar struct {
 	ExportLimit int
 	// Acts says that the messages are in a queue that can be acted on.
 	Acts bool
-	// HidesLeft says that the list omits the messages that have left their queue, although Query does not say so.
-	HidesLeft bool
 	// StepsURL shows the matches as a conversation. "": it is not offered.
 	StepsURL string
 }

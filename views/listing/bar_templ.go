@@ -561,7 +561,7 @@ func matches(p Page) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if p.Bar.HidesLeft {
+		if p.HidesLeft {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 47, "<p class=\"explain\"><a id=\"with-left\" href=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

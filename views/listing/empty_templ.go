@@ -108,7 +108,7 @@ func Empty(p Page) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-		case p.List.Empty == EmptyNoMatch && p.Bar.HidesLeft && p.Broker.Left >= p.List.Total:
+		case p.List.Empty == EmptyNoMatch && p.HidesLeft && p.Broker.Left >= p.List.Total:
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 11, "<h2>Every stored message has left the queue</h2><p class=\"turn\"><a class=\"button\" href=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -255,7 +255,7 @@ func lookedAt(p Page) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		if p.Bar.HidesLeft {
+		if p.HidesLeft {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 26, "that is still in the queue")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -29,7 +29,7 @@ func exportWords(q address.State) string {
 }
 
 func (p Page) exportScope() string {
-	if p.Bar.HidesLeft {
+	if p.HidesLeft {
 		return exportWords(p.Links.State) + " that are still in the queue"
 	}
 	return exportWords(p.Links.State)
@@ -56,7 +56,7 @@ func (p Page) exportURL(f ExportForm) string {
 func (p Page) exportBodiesURL() string { return p.asListed(p.Links.ExportBodies(), url.Values{}) }
 
 func (p Page) asListed(link string, more url.Values) string {
-	if p.Bar.HidesLeft {
+	if p.HidesLeft {
 		more.Set("and", "$left = false")
 	}
 

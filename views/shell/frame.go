@@ -35,6 +35,8 @@ type Frame struct {
 	NoFailures bool
 	// ListIsEmpty says that the page's list has no message to show, and has the source's situation instead.
 	ListIsEmpty bool
+	// HidesLeft says that the page's list omits the messages that have left their queue, although its filter does not.
+	HidesLeft bool
 	// SourceNames has all sources, if there can be several.
 	SourceNames []string
 	// Qualifier follows the name of the page's only queue where that alone is ambiguous, as in " in staging".
