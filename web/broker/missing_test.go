@@ -37,6 +37,8 @@ func TestAQueueWhoseNodeIsDownIsNotMissing(t *testing.T) {
 func TestNodeCompatAMissingNameIsAskedForBetweenAttempts(t *testing.T) {
 	t.Parallel()
 	withAndWithoutAPI(t, func(t *testing.T, c *client, cfg Config) {
+		logged := func() int { return strings.Count(c.node.Log(), "no queue 'logs' in vhost '"+c.vhost+"'") }
+		ofEarlierRuns := logged()
 		queue := run(t, named(cfg))
 		cfg.Exchange = "events"
 		exchange := run(t, cfg)
@@ -54,7 +56,7 @@ func TestNodeCompatAMissingNameIsAskedForBetweenAttempts(t *testing.T) {
 				t.Fatalf("got %+v, want a source that waits", s)
 			}
 		}
-		failedDeclares := strings.Count(c.node.Log(), "no queue 'logs' in vhost '"+c.vhost+"'")
+		failedDeclares := logged() - ofEarlierRuns
 		t.Attr("failed-declares", strconv.Itoa(failedDeclares))
 		if cfg.ManagementURL != "" && failedDeclares > queue.Status().Attempts {
 			t.Errorf("the broker has logged %d errors, want one for each attempt", failedDeclares)
@@ -63,8 +65,9 @@ func TestNodeCompatAMissingNameIsAskedForBetweenAttempts(t *testing.T) {
 		c.exchange(t, "events", "fanout", nil, "logs")
 		c.sendMandatory(t, "", "logs", nil)
 		queue.untilStored(t, 1)
-		if offer := exchange.untilOffer(t); queue.Status().Missing || exchange.Status().Missing || offer.Exchange != "events" {
-			t.Errorf("got %+v and %+v, want neither to be missing", queue.Status(), exchange.Status())
+		exchange.untilStatus(t, "the exchange is found", func(s source.Status) bool { return !s.Missing })
+		if offer := exchange.untilOffer(t); queue.Status().Missing || offer.Exchange != "events" {
+			t.Errorf("got %+v and %+v, want the queue and an offer of the exchange", queue.Status(), offer)
 		}
 	})
 }
