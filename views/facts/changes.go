@@ -33,33 +33,26 @@ func (c Change) String() string {
 	return b.String()
 }
 
-// maxCompared bounds the fields of a table, and the changes, that are told.
-const (
-	maxCompared = 2000
-	maxTold     = 20
-)
+// maxTold bounds the changes that are told.
+const maxTold = 20
 
 // Changes says what was made of a published message on its way to a consumer; none where the
 // headers, the properties, the route and the body arrived as they were.
 func Changes(published, delivered Message, d *fieldtable.Dialect) []Change {
-	if d == nil {
-		d = fieldtable.Lenient()
-	}
 	var c changes
 	switch {
 	case published.HasHeaders && !delivered.HasHeaders:
 		c.say(Change{{"header table dropped", false}})
-	case !published.HasHeaders && delivered.HasHeaders:
-		c.added("", fieldtable.View(delivered.Headers, d).Scan())
 	case !bytes.Equal(published.Headers, delivered.Headers):
-		before, after := fieldtable.View(published.Headers, d), fieldtable.View(delivered.Headers, d)
-		c.table("", fieldsOf(before.Scan()), fieldsOf(after.Scan()))
+		c.table("", pairHeaders(published, delivered, d))
 		c.tags()
-		if len(c.told) == 0 {
+		if len(c.told) == 0 && published.HasHeaders {
 			c.say(Change{{"header table encoded differently", false}})
 		}
 	}
-	c.properties(published.Properties, delivered.Properties)
+	for _, p := range changedProperties(published, delivered) {
+		c.say(Change{{"property ", false}, {p.name, true}, {" " + p.verb(), false}})
+	}
 	c.became("exchange ", published.Exchange, delivered.Exchange)
 	c.became("routing key ", published.RoutingKey, delivered.RoutingKey)
 	if published.BodySize != delivered.BodySize || !samePrefix(published.Body, delivered.Body) {
@@ -97,30 +90,30 @@ func (c *changes) became(what string, before, after []byte) {
 	}
 }
 
-type named struct {
-	name string
-	v    fieldtable.Value
-}
-
-func fieldsOf(s fieldtable.Scanner) (all []named) {
-	for len(all) < maxCompared && s.Next() {
-		all = append(all, named{string(s.Field().Name), s.Field().Value})
-	}
-	return all
+func pairHeaders(before, after Message, d *fieldtable.Dialect) []query.Pair {
+	return query.PairFields(fieldtable.View(before.Headers, d), fieldtable.View(after.Headers, d))
 }
 
 // table compares the fields of a table, which is at a path.
-func (c *changes) table(path string, before, after []named) {
-	from := pair(before, after)
+func (c *changes) table(path string, pairs []query.Pair) {
 	var order []int
-	for _, i := range from {
-		if i >= 0 {
-			order = append(order, i)
+	var names []string
+	positions := map[string][]int{} // in the earlier table
+	for _, p := range pairs {
+		if !p.After.IsZero() {
+			names = append(names, p.Name)
+		}
+		if !p.Before.IsZero() {
+			positions[p.Name] = append(positions[p.Name], p.Was)
+		}
+		if !p.Before.IsZero() && !p.After.IsZero() {
+			order = append(order, p.Was)
 		}
 	}
+
 	if !slices.IsSorted(order) {
 		word := "reordered"
-		if slices.IsSortedFunc(after, func(a, b named) int { return strings.Compare(a.name, b.name) }) {
+		if slices.IsSorted(names) {
 			word = "sorted"
 		}
 		if path != "" {
@@ -129,38 +122,18 @@ func (c *changes) table(path string, before, after []named) {
 			c.say(Change{{word, false}})
 		}
 	}
-	for i, f := range before {
-		if slices.Contains(order, i) {
-			continue
-		}
-		which := ""
-		same := func(g named) bool { return g.name == f.name }
-		if nth, all := countOf(before[:i], same)+1, countOf(before, same); all > 1 {
-			which = ordinal(nth) + " "
-		}
-		c.say(Change{{which, false}, {query.FieldPath(path, []byte(f.name)), true}, {" dropped", false}}.trim())
+	for _, all := range positions {
+		slices.Sort(all)
 	}
-	for i, f := range after {
-		p := query.FieldPath(path, []byte(f.name))
-		if from[i] < 0 {
-			c.say(Change{{p, true}, {" added", false}})
-			continue
-		}
-		c.value(p, before[from[i]].v, f.v)
-	}
-}
-
-func (c Change) trim() Change {
-	return slices.DeleteFunc(c, func(w Word) bool { return w.Text == "" && !w.Literal })
-}
-
-func countOf(all []named, is func(named) bool) (n int) {
-	for _, f := range all {
-		if is(f) {
-			n++
+	for _, p := range pairs {
+		field := query.FieldPath(path, []byte(p.Name))
+		if all := positions[p.Name]; p.After.IsZero() && len(all) > 1 {
+			earlier, _ := slices.BinarySearch(all, p.Was)
+			c.say(Change{{ordinal(earlier+1) + " ", false}, {field, true}, {" dropped", false}})
+		} else {
+			c.value(field, p)
 		}
 	}
-	return n
 }
 
 func ordinal(n int) string {
@@ -171,76 +144,25 @@ func ordinal(n int) string {
 	return strconv.Itoa(n) + "th"
 }
 
-// pair finds for each field the one of before that it was, -1 where there is none: of one name that
-// with the same bytes, else that with the same meaning, else the first that is left.
-func pair(before, after []named) []int {
-	from := make([]int, len(after))
-	taken := make([]bool, len(before))
-	byName := map[string][]int{}
-	for i, f := range before {
-		byName[f.name] = append(byName[f.name], i)
-	}
-	for i := range from {
-		from[i] = -1
-	}
-	for _, alike := range []func(a, b fieldtable.Value) bool{
-		func(a, b fieldtable.Value) bool { return bytes.Equal(a.Encoded(), b.Encoded()) },
-		sameMeaning,
-		func(a, b fieldtable.Value) bool { return true },
-	} {
-		for i, f := range after {
-			for _, j := range byName[f.name] {
-				if from[i] < 0 && !taken[j] && alike(before[j].v, f.v) {
-					from[i], taken[j] = j, true
-				}
-			}
-		}
-	}
-	return from
-}
-
-func sameMeaning(a, b fieldtable.Value) bool {
-	if _, container := ContainerOf(a); container {
-		return a.Kind() == b.Kind()
-	}
-	return bytes.Equal(a.AppendText(nil), b.AppendText(nil))
-}
-
-func (c *changes) value(path string, before, after fieldtable.Value) {
-	if bytes.Equal(before.Encoded(), after.Encoded()) {
-		return
-	}
-	in, is := ContainerOf(before)
-	out, still := ContainerOf(after)
+func (c *changes) value(path string, p query.Pair) {
 	switch {
-	case is && still && in.Array == out.Array && in.Array:
-		c.array(path, in.Scan, out.Scan)
-	case is && still && in.Array == out.Array:
-		c.table(path, fieldsOf(in.Scan), fieldsOf(out.Scan))
-	case is || still || !sameMeaning(before, after):
+	case !p.Differs():
+	case p.After.IsZero():
+		c.say(Change{{path, true}, {" dropped", false}})
+	case p.Before.IsZero():
+		c.say(Change{{path, true}, {" added", false}})
+	case !p.MeansTheSame():
 		c.say(Change{{path, true}, {" changed", false}})
-	case before.Tag() != after.Tag():
-		c.retag(before.Tag(), after.Tag())
+	case p.After.Kind() == fieldtable.KindTable:
+		c.table(path, p.Inside())
+	case p.After.Kind() == fieldtable.KindArray:
+		for i, element := range p.Inside() {
+			c.value(query.ElementPath(path, i), element)
+		}
+	case p.Before.Tag() != p.After.Tag():
+		c.retag(p.Before.Tag(), p.After.Tag())
 	default:
 		c.say(Change{{path, true}, {" encoded differently, with the same meaning", false}})
-	}
-}
-
-// array compares element by element.
-func (c *changes) array(path string, before, after fieldtable.Scanner) {
-	for i := 0; i < maxCompared; i++ {
-		was, is := before.Next(), after.Next()
-		p := query.ElementPath(path, i)
-		switch {
-		case was && is:
-			c.value(p, before.Field().Value, after.Field().Value)
-			continue
-		case was:
-			c.say(Change{{p, true}, {" dropped", false}})
-		case is:
-			c.say(Change{{p, true}, {" added", false}})
-		}
-		return
 	}
 }
 
@@ -265,28 +187,37 @@ func (c *changes) tags() {
 	}
 }
 
-// added says that every field is new.
-func (c *changes) added(path string, s fieldtable.Scanner) { c.table(path, nil, fieldsOf(s)) }
+// changedProperty is nil in a message that lacks it.
+type changedProperty struct {
+	name          string
+	before, after *wire.Property
+}
 
-// properties compares the basic properties but for the headers.
-func (c *changes) properties(before, after []wire.Property) {
-	at := func(list []wire.Property, name string) int {
-		return slices.IndexFunc(list, func(p wire.Property) bool { return p.Name == name })
+func (p changedProperty) verb() string {
+	switch {
+	case p.before == nil:
+		return "added"
+	case p.after == nil:
+		return "dropped"
 	}
+	return "changed"
+}
+
+// changedProperties compares the basic properties but for the headers.
+func changedProperties(before, after Message) (changed []changedProperty) {
+	find := func(m Message, name string) *wire.Property {
+		if i := slices.IndexFunc(m.Properties, func(p wire.Property) bool { return p.Name == name }); i >= 0 {
+			return &m.Properties[i]
+		}
+		return nil
+	}
+
 	for _, name := range wire.PropertyNames() {
-		i, j := at(before, name), at(after, name)
-		word := ""
-		switch {
-		case wire.FormOf(name) == wire.FormTable || i < 0 && j < 0:
-		case i < 0:
-			word = " added"
-		case j < 0:
-			word = " dropped"
-		case !bytes.Equal(before[i].Raw, after[j].Raw):
-			word = " changed"
-		}
-		if word != "" {
-			c.say(Change{{"property ", false}, {name, true}, {word, false}})
+		was, is := find(before, name), find(after, name)
+		isSame := was == is || (was != nil && is != nil && bytes.Equal(was.Raw, is.Raw))
+		if !isSame && wire.FormOf(name) != wire.FormTable {
+			changed = append(changed, changedProperty{name, was, is})
 		}
 	}
+	return changed
 }

@@ -1,11 +1,11 @@
 package headeredit
 
 import (
-	"bytes"
 	"fmt"
 	"strconv"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -32,7 +32,7 @@ func Diff(before, after wire.ContentHeader, d *fieldtable.Dialect) (changes []Ch
 
 	oldTable, _ := before.HeaderTable()
 	newTable, _ := after.HeaderTable()
-	return diffElements(changes, elementsOfTable("", fieldtable.View(oldTable, d)), elementsOfTable("", fieldtable.View(newTable, d)))
+	return append(changes, diffFields("", query.PairFields(fieldtable.View(oldTable, d), fieldtable.View(newTable, d)))...)
 }
 
 func propertyText(h wire.ContentHeader, name string) string {
@@ -49,81 +49,49 @@ func propertyText(h wire.ContentHeader, name string) string {
 	return strconv.Quote(string(p.Raw))
 }
 
-// pathValue is a field of a table or an item of an array.
-type pathValue struct {
-	path  string
-	value fieldtable.Value
-}
-
-func elementsOfTable(prefix string, t fieldtable.Table) (elements []pathValue) {
-	for scan := t.Scan(); scan.Next(); {
-		f := scan.Field()
-		elements = append(elements, pathValue{prefix + string(f.Name), f.Value})
+func diffFields(prefix string, pairs []query.Pair) (changes []Change) {
+	times := map[string]int{}
+	for _, p := range pairs {
+		if !p.Before.IsZero() && !p.After.IsZero() {
+			times[p.Name]++
+		}
 	}
-	return elements
+
+	for _, p := range pairs {
+		changes = append(changes, diffValues(prefix+p.Name, p)...)
+		if p.Before.IsZero() {
+			changes[len(changes)-1].Duplicate = times[p.Name] > 0
+			times[p.Name]++
+		}
+	}
+	return changes
 }
 
 // maxPath is the length of a path below which values are compared as a whole.
 const maxPath = 255
 
-func (p pathValue) elements() (elements []pathValue) {
-	if len(p.path) > maxPath {
+func diffValues(path string, p query.Pair) (changes []Change) {
+	switch {
+	case !p.Differs():
 		return nil
-	}
-	if table, ok := p.value.Table(); ok {
-		return elementsOfTable(p.path+".", table)
-	}
-
-	if array, ok := p.value.Array(); ok {
-		for scan := array.Scan(); scan.Next(); {
-			elements = append(elements, pathValue{fmt.Sprintf("%s[%d]", p.path, len(elements)), scan.Value()})
+	case len(path) > maxPath:
+	case p.After.Kind() == fieldtable.KindTable:
+		changes = diffFields(path+".", p.Inside())
+	default:
+		for i, element := range p.Inside() {
+			changes = append(changes, diffValues(query.ElementPath(path, i), element)...)
 		}
 	}
-	return elements
-}
 
-func (p pathValue) field() string { return "header " + strconv.Quote(p.path) }
-
-func (p pathValue) text() string {
-	return fmt.Sprintf("%s %q", p.value.Kind(), p.value.AppendText(nil))
-}
-
-// diffElements pairs elements by their path, and those of a repeated name in their order.
-func diffElements(changes []Change, before, after []pathValue) []Change {
-	unpaired := map[string][]pathValue{}
-	for _, old := range before {
-		unpaired[old.path] = append(unpaired[old.path], old)
-	}
-
-	seen := map[string]bool{}
-	for _, edited := range after {
-		if candidates := unpaired[edited.path]; len(candidates) > 0 {
-			changes = diffValues(changes, candidates[0], edited)
-			unpaired[edited.path] = candidates[1:]
-		} else {
-			changes = append(changes, Change{Field: edited.field(), After: edited.text(), Duplicate: seen[edited.path]})
-		}
-		seen[edited.path] = true
-	}
-
-	for _, old := range before {
-		for _, removed := range unpaired[old.path] {
-			changes = append(changes, Change{Field: removed.field(), Before: removed.text()})
-		}
-		delete(unpaired, old.path)
-	}
-	return changes
-}
-
-func diffValues(changes []Change, old, edited pathValue) []Change {
-	if bytes.Equal(old.value.Encoded(), edited.value.Encoded()) {
+	if len(changes) > 0 {
 		return changes
 	}
+	return []Change{{Field: "header " + strconv.Quote(path), Before: valueText(p.Before), After: valueText(p.After)}}
+}
 
-	if old.value.Kind() == edited.value.Kind() {
-		if more := diffElements(changes, old.elements(), edited.elements()); len(more) > len(changes) {
-			return more
-		}
+func valueText(v fieldtable.Value) string {
+	if v.IsZero() {
+		return ""
 	}
-	return append(changes, Change{Field: old.field(), Before: old.text(), After: edited.text()})
+	return fmt.Sprintf("%s %q", v.Kind(), v.AppendText(nil))
 }
