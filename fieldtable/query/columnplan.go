@@ -79,7 +79,7 @@ func (p *planner) withoutIndex(n node) plan {
 			return &planDamage{planner: p}
 		}
 	case *condition:
-		if marks := newPlanNoTime(n); marks != nil {
+		if marks := newPlanMark(n); marks != nil {
 			p.marks = true
 			return marks
 		}

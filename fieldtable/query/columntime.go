@@ -49,7 +49,7 @@ func (r *secondsReader) ofSome(g archive.Segment, n int) *archive.Column {
 // name is written like no operand.
 func (r *secondsReader) name() archive.ColumnName {
 	if r.dialect != nil {
-		return archive.ColumnName{Name: "time, in seconds", Dialect: r.dialect}
+		return archive.ColumnName{Name: columnEventSeconds, Dialect: r.dialect}
 	}
 	return archive.ColumnName{Name: "received, in seconds"}
 }

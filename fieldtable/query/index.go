@@ -29,6 +29,9 @@ const (
 	sectionExtremes   = "extremes, " // and an operand
 )
 
+// columnEventSeconds names the column of $time. It is written like no operand.
+const columnEventSeconds = "time, in seconds"
+
 // SegmentIndex is what an archive.IndexedShelf keeps of a sealed segment.
 type SegmentIndex struct {
 	Sections []archive.IndexSection

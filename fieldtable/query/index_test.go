@@ -105,10 +105,15 @@ func TestIndexAnswersAsReadingDoes(t *testing.T) {
 				}
 				cfg.Shelf.(*indexedDrawer).fill(a)
 			}
-			for _, filter := range []string{"", WithoutTime, WithTime, "NOT $no_time = true AND a IS NULL", "$no_time IS NULL OR $size > 20"} {
+			a.MarkLeft(func(seq uint64) bool { return seq%3 == 0 })
+			for _, filter := range []string{
+				"", WithoutTime, WithTime, "NOT $no_time = true AND a IS NULL", "$no_time IS NULL OR $size > 20",
+				"$left = true", "$left = false AND $failure.reason = expired",
+			} {
 				for _, omits := range []bool{false, true} {
 					req := PageRequest{Budget: time.Hour, ArchiveDialect: cfg.Dialect, OmitNoTime: omits}
 					sameFailures(t, a.Snapshot(), compile(t, filter), req, Axis{testTime, time.Minute, 10})
+					sameInspections(t, Part{compile(t, filter), a.Snapshot(), req})
 				}
 			}
 			for range testtier.Pick(15, 120) {

@@ -73,3 +73,24 @@ func (w *scanWorker) readBlock(block *stretch, from int, open []int32, all []tru
 	}
 	return w.ctx.Err() == nil
 }
+
+// eachInBlocks shows some messages of a segment, by their ascending indexes. Of a segment on a shelf it decompresses
+// only their blocks, all into the same buffers, so a message is valid only during the call.
+func eachInBlocks(g archive.Segment, indexes []int32, buffers *archive.BlockBuffers, visit func(at int32, m archive.Message)) {
+	if len(indexes) == 0 {
+		return
+	}
+
+	wanted := func(from, n int) bool { return len(indexes) > 0 && int(indexes[0]) < from+n }
+	g.EachBlock(buffers, wanted, func(from int, block archive.Segment) bool {
+		for ; wanted(from, block.Len()); indexes = indexes[1:] {
+			visit(indexes[0], block.At(int(indexes[0])-from))
+		}
+		return true
+	})
+
+	// These are left if the segment is in memory, or a block is damaged.
+	for _, at := range indexes {
+		visit(at, g.At(int(at)))
+	}
+}

@@ -3,7 +3,6 @@ package query
 import (
 	"bytes"
 	"context"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -13,19 +12,7 @@ import (
 
 // Inspection is the current message of [Parts.Inspect]. It and its slices are valid during the call.
 type Inspection struct {
-	Seq uint64
-	// Source is that of the message's archive.
-	Source *archive.Origin
-	Failed bool
-	// Groups has the indexes of the groups that the message is in.
-	Groups []int
-	// Queue is $failure.queue. Exchange and RoutingKey are those before a failure, if there was one.
-	Queue, Exchange, RoutingKey []byte
-	// Time is $time. Recorded is false if that is the time of arrival.
-	Time     time.Time
-	Recorded bool
-	// NoTime is set if the request omits the message from counts over time. Time then says nothing about it.
-	NoTime bool
+	Synopsis
 
 	scratch    *Scratch
 	message    archive.Message // as it is stored
@@ -35,20 +22,35 @@ type Inspection struct {
 	bodyValues bodyWalker
 }
 
-// Inspect shows every match to a function, on all cores: newVisitor is called for each worker, one after the other.
+// Inspect shows the matches to a function, on all cores: newVisitor is called for each worker, one after the other.
 // groups are some of those that [Parts.Causes] has found with the same operand. The error is that of ctx.
-func (p Parts) Inspect(ctx context.Context, by *Operand, groups []Cause, newVisitor func() func(*Inspection)) error {
+//
+// wanted is called concurrently, once for each match, and says whether to show it. If it is nil, all are shown. Where
+// a history's index has the synopsis of a message that is not wanted, the message is not read.
+func (p Parts) Inspect(
+	ctx context.Context, by *Operand, groups []Cause, wanted func(*Synopsis) bool, newVisitor func() func(*Inspection),
+) error {
 	indexes := make(map[Cause]int, len(groups))
+	groupOf := make(map[[2]string]int, len(groups))
 	for i, g := range groups {
 		g.Reason = "" // it is no part of a key
 		indexes[g] = i
+		groupOf[[2]string{g.ID, g.Queue}] = i
 	}
+	if by != nil {
+		groupOf = nil
+	}
+	if wanted == nil {
+		wanted = func(*Synopsis) bool { return true }
+	}
+
 	for i := range p {
-		part := &p[i]
-		_, err := part.Filter.scan(ctx, part.Snapshot, part.Request, func(archive.Columns) collector {
-			w := &inspector{visit: newVisitor(), by: by, grouper: newGrouper(by, &part.Request), indexes: indexes, known: map[string]int{}}
-			w.request = &part.Request
-			w.collector = part.Request.visitEach(w.inspect, nil)
+		r := &p[i].Request
+		_, err := p[i].Filter.scan(ctx, p[i].Snapshot, *r, func(columns archive.Columns) collector {
+			w := &inspector{request: r, wanted: wanted, visit: newVisitor(), by: by, indexes: indexes, known: map[string]int{}}
+			w.grouper = newGrouper(by, r)
+			w.synopses = synopsisReader{request: r, index: r.index(columns), groupOf: groupOf}
+			w.collector = r.visitEach(w.inspect, nil)
 			return w
 		})
 		if err != nil {
@@ -63,11 +65,18 @@ type inspector struct {
 	collector
 	request *PageRequest
 	current Inspection
+	wanted  func(*Synopsis) bool
 	visit   func(*Inspection)
 	by      *Operand
 	grouper *grouper
 	indexes map[Cause]int
 	known   map[string]int // by key: the index, or -1
+
+	synopses synopsisReader
+	// fromIndex is set if the synopsis of the current message is from the index, and so is known to be wanted.
+	fromIndex bool
+	toRead    []int32
+	buffers   archive.BlockBuffers
 }
 
 func (w *inspector) message(m archive.Message) {
@@ -75,38 +84,62 @@ func (w *inspector) message(m archive.Message) {
 	w.collector.message(m)
 }
 
-func (w *inspector) segment(g archive.Segment, matches []int32) { showEach(w, g, matches) }
-
-func (w *inspector) inspect(s *Scratch) {
-	i := &w.current
-	f, found := s.failure()
-	if found == unreadable {
+func (w *inspector) segment(g archive.Segment, matches []int32) {
+	if !w.synopses.open(g) {
+		showEach(w, g, matches)
 		return
 	}
-	i.scratch = s
-	i.Seq = i.message.Seq()
-	i.Source = i.message.Origin()
-	i.Failed = f != nil
-	i.Groups = i.Groups[:0]
-	i.Queue = nil
-	i.Exchange = s.message.Exchange()
-	i.RoutingKey = s.message.RoutingKey()
-	i.NoTime = w.request.omits(&i.message)
-	i.Time = s.recordedTime()
-	if i.Recorded = !i.Time.IsZero(); !i.Recorded {
-		i.Time = s.message.Received()
+
+	current := &w.current.Synopsis
+	w.toRead = w.toRead[:0]
+	for _, at := range matches {
+		if !w.synopses.isDamaged(at) && (!w.synopses.read(at, current) || w.wanted(current)) {
+			w.toRead = append(w.toRead, at)
+		}
 	}
-	if f != nil {
-		i.Queue = f.Queue
-		i.Exchange = f.Exchange
-		i.RoutingKey = f.RoutingKey
+
+	eachInBlocks(g, w.toRead, &w.buffers, func(at int32, m archive.Message) {
+		w.fromIndex = w.synopses.read(at, current)
+		w.message(m)
+	})
+	w.fromIndex = false
+}
+
+func (w *inspector) inspect(s *Scratch) {
+	w.current.scratch = s
+	if s.message.Lost() {
+		return
+	}
+	if w.fromIndex || (w.readSynopsis(s) && w.wanted(&w.current.Synopsis)) {
+		w.visit(&w.current)
+	}
+}
+
+// readSynopsis takes the synopsis from the current message. It returns false if damage hides whether that has failed.
+func (w *inspector) readSynopsis(s *Scratch) bool {
+	f, found := s.failure()
+	if found == unreadable {
+		return false
+	}
+
+	i := &w.current
+	i.Synopsis = Synopsis{
+		Seq: i.message.Seq(), Source: i.message.Origin(), Failed: f != nil, Groups: i.Groups[:0],
+		Second: s.eventTime().Unix(), NoTime: w.request.omits(&i.message),
+	}
+	if f == nil {
+		return true
+	}
+
+	i.Queue = f.Queue
+	if len(w.indexes) > 0 { // to find the cause takes longer than all of the rest
 		for _, key := range w.grouper.keys(s) {
 			if index := w.indexOf(key); index >= 0 {
 				i.Groups = append(i.Groups, index)
 			}
 		}
 	}
-	w.visit(i)
+	return true
 }
 
 func (w *inspector) indexOf(key []byte) int {
@@ -123,12 +156,22 @@ func (w *inspector) indexOf(key []byte) int {
 	return index
 }
 
-// TimeOf says what Time is.
+// Route returns the exchange and the routing key, before a failure if there was one.
+func (i *Inspection) Route() (exchange, routingKey []byte) {
+	if i.Failed {
+		if f, _ := i.scratch.failure(); f != nil {
+			return f.Exchange, f.RoutingKey
+		}
+	}
+	return i.scratch.message.Exchange(), i.scratch.message.RoutingKey()
+}
+
+// TimeOf says what Second is. It is 0 for the time of arrival.
 func (i *Inspection) TimeOf() TimesOf {
 	switch f, _ := i.scratch.failure(); {
 	case f != nil && !f.Time.IsZero():
 		return TimesOfFailure
-	case i.Recorded:
+	case !i.scratch.recordedTime().IsZero():
 		return TimesOfSending
 	}
 	return 0
@@ -180,10 +223,11 @@ type fieldWalker struct {
 func (i *Inspection) Fields(visit func(InspectedField) (more bool)) (allHeaders, wholeBody bool) {
 	w := &i.fields
 	w.Scratch, w.visit = i.scratch, visit
+	exchange, routingKey := i.Route()
 	w.path = append(w.path[:0], "$failure.exchange"...)
-	w.showText(i.Exchange)
+	w.showText(exchange)
 	w.path = append(w.path[:0], "$failure.routing_key"...)
-	w.showText(i.RoutingKey)
+	w.showText(routingKey)
 	w.showProperties()
 	return w.showHeaders(), w.showBody(i.Wrapped())
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -49,12 +48,20 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 	in.Places = v.set.placesOfArchives()
 	in.Left = v.hiddenAsLeft(q)
 	in.Taken = v.takenEarlier(found.Groups)
+	if q.selectsAll() && (found.Unrecorded > 0 || len(in.Healthy) > 0) {
+		in.Unfiltered = nil
+	}
 	insights, err := explain.Groups(ctx, in)
 	if err == nil {
 		v.set.insights.Add(v.insightKey(q, found), insights)
 		found.setInsights(insights)
 	}
 	return unlessTimedOut(err)
+}
+
+// selectsAll reports whether q has neither a filter nor a range of time.
+func (q *Query) selectsAll() bool {
+	return (q.Filter == nil || q.Filter.MatchesAll()) && q.From.IsZero() && q.To.IsZero()
 }
 
 // hiddenAsLeft returns the messages that q would match if they were still in their queue.
@@ -170,24 +177,6 @@ func (v View) baselines(q Query) (list []explain.Baseline) {
 		list = append(list, b)
 	}
 	return list
-}
-
-// eachHealthy shows visit the baseline of a group, one message at a time and in no order.
-func (v View) eachHealthy(ctx context.Context, q Query, group FailureGroup, visit func(*member, *query.Inspection)) error {
-	all := v.healthyOutside()
-	all.members = append(all.members, v.members...)
-	all.snaps = append(all.snaps, v.snaps...)
-
-	in := explainInput(q, v.withOrigins(group), func(visit func(View) error) error { return visit(v) })
-	in.Healthy = all.baselines(q)
-	in.Places = v.set.placesOfArchives()
-
-	var mu sync.Mutex
-	return explain.EachHealthy(ctx, in, func(source int, i *query.Inspection) {
-		mu.Lock()
-		defer mu.Unlock()
-		visit(all.members[source], i)
-	})
 }
 
 func (f *Failures) setInsights(insights []Insight) {

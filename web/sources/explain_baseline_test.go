@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -72,10 +73,10 @@ func TestExplain_OriginalsAreNoBaseline(t *testing.T) {
 		g := explained(t, set)["q"]
 		e.expect(t, g, noRise, "$body.gift = true")
 
-		visited := 0
-		err := set.View().eachHealthy(t.Context(), Query{}, g, func(*member, *query.Inspection) { visited++ })
-		if g.Baseline != 40 || visited != 40 || err != nil {
-			t.Errorf("with ids %t: compared with %d and visited %d, want 40: %v", withIDs, g.Baseline, visited, err)
+		var visited atomic.Int32
+		_, err := set.View().closestHealthy(t.Context(), Query{}, &g, func(*query.Inspection) int { return int(visited.Add(1)) })
+		if g.Baseline != 40 || visited.Load() != 40 || err != nil {
+			t.Errorf("with ids %t: compared with %d and visited %d, want 40: %v", withIDs, g.Baseline, visited.Load(), err)
 		}
 	}
 }

@@ -8,13 +8,14 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/sources/internal/explain"
 )
 
 // ErrNoHealthy says that there is no message to compare a failed one with.
 var ErrNoHealthy = errors.New("no healthy message of that queue is stored")
 
 // MostSimilarHealthy returns the message of the group's baseline that differs from its example in the fewest fields
-// and values. If limit is over first, it is the best so far.
+// and values. Of a large baseline it compares a sample. If limit is over first, it is the best so far.
 func (v View) MostSimilarHealthy(ctx context.Context, q Query, g *FailureGroup, limit time.Duration) (archive.Message, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
@@ -27,23 +28,26 @@ func (v View) MostSimilarHealthy(ctx context.Context, q Query, g *FailureGroup, 
 		return archive.Message{}, err
 	}
 
-	var best struct {
-		member   *member
-		seq      uint64
-		distance int
-	}
-	err = v.eachHealthy(ctx, q, *g, func(m *member, i *query.Inspection) {
-		distance := failed.distance(featuresOf(i))
-		if best.member == nil || distance < best.distance || (distance == best.distance && i.Seq > best.seq) {
-			best.member = m
-			best.seq = i.Seq
-			best.distance = distance
-		}
-	})
+	return v.closestHealthy(ctx, q, g, func(i *query.Inspection) int { return failed.distance(featuresOf(i)) })
+}
 
+// closestHealthy calls distance concurrently.
+func (v View) closestHealthy(ctx context.Context, q Query, g *FailureGroup, distance func(*query.Inspection) int) (archive.Message, error) {
+	all := v.healthyOutside()
+	all.members = append(all.members, v.members...)
+	all.snaps = append(all.snaps, v.snaps...)
+
+	in := explainInput(q, v.withOrigins(*g), func(visit func(View) error) error { return visit(v) })
+	in.Healthy = all.baselines(q)
+	in.Places = v.set.placesOfArchives()
+	if q.selectsAll() {
+		in.Unfiltered = nil
+	}
+
+	source, seq, err := explain.ClosestHealthy(ctx, in, distance)
 	switch {
-	case best.member != nil:
-		return best.member.Archive.Snapshot().Get(best.seq)
+	case source >= 0:
+		return all.snaps[source].Get(seq)
 	case err != nil:
 		return archive.Message{}, err
 	}
@@ -85,7 +89,7 @@ func (v View) featuresAt(ctx context.Context, q Query, key Key) (found features,
 		return nil, err
 	}
 
-	err = of.parts(only, q.whole()).Inspect(ctx, nil, nil, func() func(*query.Inspection) {
+	err = of.parts(only, q.whole()).Inspect(ctx, nil, nil, nil, func() func(*query.Inspection) {
 		return func(i *query.Inspection) { found = featuresOf(i) }
 	})
 	return found, err

@@ -42,8 +42,15 @@ func characterNamed(name string) uint64 {
 }
 
 func charactersOf[T string | []byte](text T) (set uint64) {
+	var seen [256]bool // a long text repeats few bytes
 	for i := range len(text) {
-		switch c := text[i]; {
+		c := text[i]
+		if seen[c] {
+			continue
+		}
+		seen[c] = true
+
+		switch {
 		case (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'):
 			set |= 1 << letterBit
 		case c >= '0' && c <= '9':

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -24,8 +25,9 @@ type Origin struct {
 	Compared []string
 }
 
+// inspect shows the messages that did not fail.
 func (b *Baseline) inspect(ctx context.Context, newVisitor func() func(*query.Inspection)) error {
-	return query.Parts{b.Part}.Inspect(ctx, nil, nil, newVisitor)
+	return query.Parts{b.Part}.Inspect(ctx, nil, nil, func(s *query.Synopsis) bool { return !s.Failed }, newVisitor)
 }
 
 // originals recognizes the messages that became dead letters: a stream or a copy has them too, looking healthy.
@@ -34,11 +36,14 @@ type originals [originalWords]atomic.Uint32
 
 const originalWords = 1 << 18 // 1 MiB, in which 100,000 dead letters hide 1 % of the healthy messages
 
-func findOriginals(ctx context.Context, in *Input) (*originals, error) {
-	o := new(originals)
-	return o, in.Unfiltered(func(p query.Parts) error {
-		return p.Inspect(ctx, nil, nil, func() func(*query.Inspection) { return o.add })
-	})
+// findOriginals makes a pass for them, unless the census has found them.
+func (c *census) findOriginals(ctx context.Context, in *Input) error {
+	if c.originals != nil {
+		return nil
+	}
+
+	c.originals = new(originals)
+	return in.Unfiltered(func(p query.Parts) error { return p.Inspect(ctx, nil, nil, hasFailed, forAllWorkers(c.originals.add)) })
 }
 
 func (o *originals) bitOf(i *query.Inspection) (word *atomic.Uint32, bit uint32) {
@@ -47,10 +52,8 @@ func (o *originals) bitOf(i *query.Inspection) (word *atomic.Uint32, bit uint32)
 }
 
 func (o *originals) add(i *query.Inspection) {
-	if i.Failed {
-		word, bit := o.bitOf(i)
-		word.Or(bit)
-	}
+	word, bit := o.bitOf(i)
+	word.Or(bit)
 }
 
 func (o *originals) has(i *query.Inspection) bool {
@@ -62,12 +65,13 @@ func (o *originals) has(i *query.Inspection) bool {
 func (c *census) wentTo(in *Input, group int, copies string, i *query.Inspection) bool {
 	origin := &in.Origins[group]
 	approach := c.approachOf[group]
+	exchange, key := i.Route()
 
 	switch {
 	case !approach.mayInclude(in.Places[i.Source]):
 		return false
 	case copies == "":
-		return approach.Has(string(i.Exchange), string(i.RoutingKey))
+		return approach.Has(string(exchange), string(key))
 	case slices.Contains(origin.Compared, copies):
 		return len(origin.Compared) == 1 || c.firstCopyOf(group, copies, i) == copies
 	case slices.Contains(origin.Possible, copies): // the user has chosen another, although the route is the same
@@ -75,7 +79,7 @@ func (c *census) wentTo(in *Input, group int, copies string, i *query.Inspection
 	case copies == in.Groups[group].Queue && len(origin.Compared) == 0:
 		return true
 	}
-	return approach.HasKey(string(i.Exchange), string(i.RoutingKey))
+	return approach.HasKey(string(exchange), string(key))
 }
 
 type copiedArrival struct {
@@ -95,24 +99,35 @@ func (c *census) firstCopyOf(group int, copies string, i *query.Inspection) stri
 	return c.firstCopies[arrival]
 }
 
-// EachHealthy shows visit the messages of in.Healthy that are the baseline of the first group, with the index of their
-// source. visit is called concurrently.
-func EachHealthy(ctx context.Context, in Input, visit func(source int, i *query.Inspection)) error {
+// ClosestHealthy returns the message with the least distance in a sample of the first group's baseline, and the index
+// of its source in in.Healthy. That is -1 if there is none. If ctx ends first, its error comes with the best so far.
+// distance is called concurrently.
+func ClosestHealthy(ctx context.Context, in Input, distance func(*query.Inspection) int) (source int, seq uint64, err error) {
+	const mostCompared = 4000
+
 	seen, err := takeCensus(ctx, &in)
-	if err != nil {
-		return err
+	if err == nil {
+		err = seen.findOriginals(ctx, &in)
 	}
 
-	failed, err := findOriginals(ctx, &in)
-	for source := 0; source < len(in.Healthy) && err == nil; source++ {
-		b := &in.Healthy[source]
-		err = b.inspect(ctx, func() func(*query.Inspection) {
-			return func(i *query.Inspection) {
-				if !i.Failed && seen.wentTo(&in, 0, b.Copies, i) && !failed.has(i) {
-					visit(source, i)
-				}
+	sample := newStratum(mostCompared, mostCompared, 0) // its rows have no fields, so each costs 1
+	for n := 0; n < len(in.Healthy) && err == nil; n++ {
+		b := &in.Healthy[n]
+		err = b.inspect(ctx, forAllWorkers(func(i *query.Inspection) {
+			row := sampledRow{priority: priority(i.Seq), source: n}
+			if seen.wentTo(&in, 0, b.Copies, i) && sample.takes(row.priority) && !seen.originals.has(i) {
+				row.Seq = i.Seq
+				row.distance = distance(i)
+				sample.add(row)
 			}
-		})
+		}))
 	}
-	return err
+	if len(sample.rows) == 0 {
+		return -1, 0, err
+	}
+
+	best := slices.MinFunc(sample.rows, func(a, b sampledRow) int {
+		return cmp.Or(cmp.Compare(a.distance, b.distance), cmp.Compare(b.Seq, a.Seq), cmp.Compare(a.source, b.source))
+	})
+	return best.source, best.Seq, err
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources/internal/contrast"
@@ -21,9 +22,13 @@ type census struct {
 	approachOf []*approach
 	byQueue    map[string]*approach
 
-	failed, recorded, healthy uint64
-	timed                     uint64 // failures that have a time
-	rare                      uint64 // failures in no group
+	failed     uint64
+	timed      uint64  // failures that have a time
+	rare       uint64  // failures in no group
+	recorded   float64 // about how many failures record their time
+	hasHealthy atomic.Bool
+	// originals is nil until they are found.
+	originals *originals
 	// firstCopies has, for a group that is compared with several queues, the one in which an arrival was met first.
 	firstCopies map[copiedArrival]string
 	realTime    bool
@@ -36,8 +41,8 @@ type moment struct {
 	noTime           bool // second is that of reading
 }
 
-func momentOf(i *query.Inspection) moment {
-	return moment{i.Time.Unix(), int64(i.Seq & math.MaxInt64), i.NoTime}
+func momentOf(i *query.Synopsis) moment {
+	return moment{i.Second, int64(i.Seq & math.MaxInt64), i.NoTime}
 }
 
 func (c *census) at(m moment) int64 {
@@ -62,7 +67,8 @@ type approach struct {
 }
 
 func (a *approach) add(in *Input, i *query.Inspection) {
-	a.Add(string(i.Exchange), string(i.RoutingKey))
+	exchange, key := i.Route()
+	a.Add(string(exchange), string(key))
 	if place := in.Places[i.Source]; !slices.Contains(a.places, place) {
 		a.places = append(a.places, place)
 	}
@@ -82,8 +88,6 @@ func (in *Input) queueOf(i *query.Inspection) []byte {
 }
 
 func takeCensus(ctx context.Context, in *Input) (*census, error) {
-	const allMoments, momentsOfGroup = 200_000, 20_000
-	each := float64(min(allMoments/len(in.Groups), momentsOfGroup))
 	c := &census{moments: make([][]moment, len(in.Groups)), byQueue: map[string]*approach{}}
 	c.firstCopies = map[copiedArrival]string{}
 	c.values = newValueSample(in)
@@ -93,32 +97,33 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 		}
 		c.approachOf = append(c.approachOf, c.byQueue[g.Queue])
 	}
-	err := in.inspect(ctx, func() func(*query.Inspection) {
-		return func(i *query.Inspection) {
-			c.values.add(i)
+	if in.Unfiltered == nil {
+		c.originals = new(originals)
+	}
 
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			if !i.Failed {
-				c.healthy++
-				return
-			}
-			c.add(i)
-			c.addApproach(in, i)
-			for _, g := range i.Groups {
-				if priority(i)*float64(in.Counts[g]) < each {
-					c.moments[g] = append(c.moments[g], momentOf(i))
-				}
-			}
+	wanted := func(s *query.Synopsis) bool {
+		if !s.Failed {
+			c.hasHealthy.CompareAndSwap(false, true)
+			return false
 		}
-	})
+		c.add(in, s)
+		return c.originals != nil || c.values.standsFor(s) > 0
+	}
+	err := in.inspect(ctx, wanted, forAllWorkers(func(i *query.Inspection) { c.read(in, i) }))
+
 	const longestScan = 10 * 60 // seconds that a command reads a queue for
-	c.realTime = 2*c.recorded > c.failed || (!in.Scanned && c.last.second-c.first.second > longestScan)
+	c.realTime = 2*c.recorded > float64(c.failed) || (!in.Scanned && c.last.second-c.first.second > longestScan)
 	return c, err
 }
 
-func (c *census) add(i *query.Inspection) {
-	m := momentOf(i)
+// add counts a failure. It may be called concurrently.
+func (c *census) add(in *Input, s *query.Synopsis) {
+	const allMoments, momentsOfGroup = 200_000, 20_000
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	m := momentOf(s)
 	if c.failed == 0 {
 		c.first.position, c.last.position = m.position, m.position
 	}
@@ -134,11 +139,35 @@ func (c *census) add(i *query.Inspection) {
 		c.last.second = max(c.last.second, m.second)
 		c.timed++
 	}
-	if i.Recorded {
-		c.recorded++
-	}
-	if len(i.Groups) == 0 {
+
+	if len(s.Groups) == 0 {
 		c.rare++
+	}
+	for _, g := range s.Groups {
+		if priority(s.Seq)*float64(in.Counts[g]) < float64(min(allMoments/len(in.Groups), momentsOfGroup)) {
+			c.moments[g] = append(c.moments[g], m)
+		}
+	}
+}
+
+// read notes what only the bytes of a failure tell. It may be called concurrently.
+func (c *census) read(in *Input, i *query.Inspection) {
+	if c.originals != nil {
+		c.originals.add(i)
+	}
+
+	messages := c.values.standsFor(&i.Synopsis)
+	if messages == 0 {
+		return
+	}
+	c.values.add(i)
+	isRecorded := i.TimeOf() != 0
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.addApproach(in, i)
+	if isRecorded {
+		c.recorded += messages
 	}
 }
 
@@ -166,15 +195,15 @@ func (c *census) addLeft(ctx context.Context, in *Input, times []contrast.Times)
 			note(group, at.Unix())
 		}
 	}
-	return in.Left.Inspect(ctx, in.By, in.Groups, func() func(*query.Inspection) {
-		return func(i *query.Inspection) {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			for _, group := range i.Groups {
-				note(group, c.at(momentOf(i)))
-			}
+	noteUnread := func(s *query.Synopsis) bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		for _, group := range s.Groups {
+			note(group, c.at(momentOf(s)))
 		}
-	})
+		return false
+	}
+	return in.Left.Inspect(ctx, in.By, in.Groups, noteUnread, forAllWorkers(nil))
 }
 
 func (c *census) times(in *Input) []contrast.Times {

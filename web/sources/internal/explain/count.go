@@ -38,13 +38,18 @@ func countExactly(ctx context.Context, in *Input, results []contrast.Result) (in
 		needed = needed || r.Rise != nil || len(findings) > 0
 	}
 	if needed {
-		err = in.inspect(ctx, func() func(*query.Inspection) {
-			return func(i *query.Inspection) {
-				for _, g := range i.Groups {
-					groups[g].add(i)
-				}
+		wanted := func(s *query.Synopsis) (hasFindings bool) {
+			for _, g := range s.Groups {
+				groups[g].during.Add(groups[g].inRise(s))
+				hasFindings = hasFindings || len(groups[g].findings) > 0
 			}
-		})
+			return hasFindings
+		}
+		err = in.inspect(ctx, wanted, forAllWorkers(func(i *query.Inspection) {
+			for _, g := range i.Groups {
+				groups[g].add(i)
+			}
+		}))
 	}
 	for g, r := range results {
 		insight := Insight{New: r.New, Ended: r.Ended, Baseline: r.Healthy, During: groups[g].during.Load()}
@@ -67,12 +72,16 @@ func isSharedValue(f contrast.Finding) bool {
 	return len(f.Conditions) == 1 && c.Section != contrast.Body && !c.Gone && (c.Test == contrast.Equal || c.Test == contrast.HasType)
 }
 
-func (g *groupTallies) add(i *query.Inspection) {
-	var during uint64
-	if g.rise != nil && !i.NoTime && g.rise.Contains(i.Time.Unix()) {
-		during = 1
+// inRise returns 1 for a failure in the group's rise, and 0 for another.
+func (g *groupTallies) inRise(s *query.Synopsis) uint64 {
+	if g.rise != nil && !s.NoTime && g.rise.Contains(s.Second) {
+		return 1
 	}
-	g.during.Add(during)
+	return 0
+}
+
+func (g *groupTallies) add(i *query.Inspection) {
+	during := g.inRise(&i.Synopsis)
 	for j := range g.findings {
 		if t := &g.findings[j]; t.filter != nil && i.Matches(t.filter) {
 			t.count.Add(1)

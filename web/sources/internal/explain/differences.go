@@ -41,14 +41,14 @@ func Compare(ctx context.Context, sides [2]Side) (*Comparison, error) {
 	var rows [2][]contrast.Row
 	for n, side := range sides {
 		s := newStratum(healthyRows, sideBytes, float64(side.Count))
-		err := side.Inspect(ctx, nil, nil, func() func(*query.Inspection) {
+		isSampled := func(m *query.Synopsis) bool { return s.offer(priority(m.Seq)) }
+		err := side.Inspect(ctx, nil, nil, isSampled, func() func(*query.Inspection) {
 			reader := newRowReader(longestRow)
 			return func(i *query.Inspection) {
-				if row := (sampledRow{priority: priority(i)}); s.offer(row.priority) {
-					row.At = i.Time.Unix()
-					reader.read(i, &row.Row)
-					s.add(row)
-				}
+				row := sampledRow{priority: priority(i.Seq)}
+				row.At = i.Second
+				reader.read(i, &row.Row)
+				s.add(row)
 			}
 		})
 		if err != nil {
@@ -82,7 +82,7 @@ func (c *Comparison) Count(ctx context.Context, counted func(path string) bool) 
 				}
 			}
 		}
-		if err := c.sides[n].Inspect(ctx, nil, nil, func() func(*query.Inspection) { return count }); err != nil {
+		if err := c.sides[n].Inspect(ctx, nil, nil, nil, forAllWorkers(count)); err != nil {
 			return nil, err
 		}
 

@@ -1,8 +1,8 @@
 // Package explain says since when each group of failed messages is rising, and what sets its messages apart.
 //
-// It reads the messages three times, in bounded memory: for a sample of their times, for a sample of their fields,
-// and to count exactly what each explanation selects. Package contrast does the statistics in between. Beside healthy
-// traffic, one more pass finds the originals of the dead letters.
+// It makes three passes, in bounded memory: for a sample of the times, for a sample of the fields, and to count exactly
+// what each explanation selects. Package contrast does the statistics in between. A history's index has the group and
+// the time of each message, so there a pass reads only the messages that it needs.
 package explain
 
 import (
@@ -22,7 +22,8 @@ const MaxGroups = 200
 type Input struct {
 	// Messages shows all messages to visit, in one call or several. It is called once for each pass.
 	Messages func(visit func(query.Parts) error) error
-	// Unfiltered is Messages with those that the filter leaves out, whose originals are no baseline either.
+	// Unfiltered is Messages with those that the filter leaves out, whose originals are no baseline either. If it is
+	// nil, the first pass finds the originals in Messages. That saves a pass, but is wasted without healthy messages.
 	Unfiltered func(visit func(query.Parts) error) error
 	// Left has the messages that Messages lacks because they have left their queue.
 	Left query.Parts
@@ -156,15 +157,22 @@ func Groups(ctx context.Context, in Input) ([]Insight, error) {
 	return insights, err
 }
 
-// inspect makes one pass over the messages.
-func (in *Input) inspect(ctx context.Context, newVisitor func() func(*query.Inspection)) error {
-	return in.Messages(func(p query.Parts) error { return p.Inspect(ctx, in.By, in.Groups, newVisitor) })
+// inspect makes one pass over the messages. See [query.Parts.Inspect].
+func (in *Input) inspect(ctx context.Context, wanted func(*query.Synopsis) bool, newVisitor func() func(*query.Inspection)) error {
+	return in.Messages(func(p query.Parts) error { return p.Inspect(ctx, in.By, in.Groups, wanted, newVisitor) })
 }
+
+// forAllWorkers returns a newVisitor whose workers share one visitor.
+func forAllWorkers(visit func(*query.Inspection)) func() func(*query.Inspection) {
+	return func() func(*query.Inspection) { return visit }
+}
+
+func hasFailed(s *query.Synopsis) bool { return s.Failed }
 
 // priority is a number from 0 to 1 that decides whether a message is sampled. It depends on the message's position
 // and not on its bytes, because a queue can hold thousands of equal messages. The mixing is that of SplitMix64.
-func priority(i *query.Inspection) float64 {
-	x := i.Seq * 0x9e3779b97f4a7c15
+func priority(seq uint64) float64 {
+	x := seq * 0x9e3779b97f4a7c15
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	return float64((x^x>>31)>>11) / (1 << 53)

@@ -31,8 +31,7 @@ type sampler struct {
 	rare    *stratum
 	healthy []healthyStrata
 
-	originals *originals
-	rowBytes  int
+	rowBytes int
 }
 
 type groupStrata struct {
@@ -73,7 +72,7 @@ func newSampler(in *Input, seen *census, study *contrast.Study) *sampler {
 	for g := range s.groups {
 		s.groups[g].inside, s.groups[g].outside = next(), next()
 	}
-	if seen.healthy > 0 || len(in.Healthy) > 0 {
+	if seen.hasHealthy.Load() || len(in.Healthy) > 0 {
 		unused := max(failedBytes-wanted*s.rowBytes, 0)
 		s.addHealthy(study, healthyBytes+unused/2) // half for each of the two strata
 	}
@@ -97,15 +96,16 @@ func (s *sampler) addHealthy(study *contrast.Study, bytes int) {
 	}
 }
 
-func (s *sampler) fill(ctx context.Context, values *valueCounts) (err error) {
+func (s *sampler) fill(ctx context.Context, values *valueCounts) error {
 	workers := func(from *Baseline) func() func(*query.Inspection) {
 		return func() func(*query.Inspection) {
-			return (&sampleWorker{sampler: s, baseline: from, reader: newRowReader(s.rowBytes)}).visit
+			w := &sampleWorker{sampler: s, baseline: from, reader: newRowReader(s.rowBytes), byRoute: map[string][]*healthyStrata{}}
+			return w.visit
 		}
 	}
 
 	if len(s.healthy) > 0 {
-		if s.originals, err = findOriginals(ctx, s.input); err != nil {
+		if err := s.findOriginals(ctx, s.input); err != nil {
 			return err
 		}
 	}
@@ -115,7 +115,7 @@ func (s *sampler) fill(ctx context.Context, values *valueCounts) (err error) {
 			return err
 		}
 	}
-	return values.during(ctx, s.input, workers(nil))
+	return values.during(ctx, s.input, nil, workers(nil))
 }
 
 func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.Study, values *valueCounts) (contrast.Sample, error) {
@@ -140,12 +140,12 @@ func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.St
 func (h *healthyStrata) rows() []contrast.Row {
 	const enough = 200
 
-	during := h.during.weighted()
+	during := h.during.unweighted()
 	if len(during) >= enough {
 		return during
 	}
 
-	others := h.always.weighted()
+	others := h.always.unweighted()
 	if len(during) > 0 {
 		others = slices.DeleteFunc(others, func(r contrast.Row) bool { return h.window.Contains(r.At) })
 	}
@@ -155,7 +155,7 @@ func (h *healthyStrata) rows() []contrast.Row {
 // failingRows leaves out the originals that were noticed only because a worker met them before the sample was full.
 func (h *healthyStrata) failingRows() (rows []contrast.Row) {
 	for _, r := range h.failing.rows {
-		if r.priority < h.always.threshold {
+		if h.always.takes(r.priority) {
 			rows = append(rows, r.Row)
 		}
 	}
@@ -167,19 +167,20 @@ type sampleWorker struct {
 	baseline *Baseline // nil while it reads the failed messages
 	strata   []*stratum
 	reader   *rowReader
+
+	// byRoute is valid because a worker reads one source only.
+	byRoute map[string][]*healthyStrata
+	route   []byte
 }
 
 func (w *sampleWorker) visit(i *query.Inspection) {
-	if i.Failed && w.baseline != nil {
-		return
-	}
-	row := sampledRow{priority: priority(i)}
-	row.At = w.at(momentOf(i))
+	row := sampledRow{priority: priority(i.Seq)}
+	row.At = w.at(momentOf(&i.Synopsis))
 	if !w.realTime && w.baseline != nil { // positions in two sources say nothing about each other
 		row.At += w.last.position
 	}
 
-	for _, s := range w.strataOf(i, row.At) {
+	for _, s := range w.strataOf(i, &row) {
 		if !s.offer(row.priority) {
 			continue
 		}
@@ -214,10 +215,10 @@ func (w *sampleWorker) addFailing(i *query.Inspection, row sampledRow) {
 	}
 }
 
-func (w *sampleWorker) strataOf(i *query.Inspection, at int64) []*stratum {
+func (w *sampleWorker) strataOf(i *query.Inspection, row *sampledRow) []*stratum {
 	w.strata = w.strata[:0]
 	for _, index := range i.Groups {
-		if g := &w.groups[index]; g.window.Contains(at) {
+		if g := &w.groups[index]; g.window.Contains(row.At) {
 			w.strata = append(w.strata, g.inside)
 		} else {
 			w.strata = append(w.strata, g.outside)
@@ -227,17 +228,46 @@ func (w *sampleWorker) strataOf(i *query.Inspection, at int64) []*stratum {
 		w.strata = append(w.strata, w.rare)
 	}
 
-	copies := ""
-	if w.baseline != nil {
-		copies = w.baseline.Copies
+	if i.Failed {
+		return w.strata
 	}
-	for j := 0; j < len(w.healthy) && !i.Failed; j++ {
-		if h := &w.healthy[j]; w.wentTo(w.input, h.group, copies, i) {
+
+	for _, h := range w.baselinesOf(i) {
+		isDuring := w.realTime && h.window.Contains(row.At)
+		if isDuring && h.during.takes(row.priority) {
+			w.strata = append(w.strata, h.always, h.during)
+		} else if h.always.takes(row.priority) {
 			w.strata = append(w.strata, h.always)
-			if w.realTime && h.window.Contains(at) {
-				w.strata = append(w.strata, h.during)
-			}
 		}
 	}
 	return w.strata
+}
+
+// baselinesOf returns those that a healthy message belongs to. Outside a copy its route decides, so they are cached by that.
+func (w *sampleWorker) baselinesOf(i *query.Inspection) []*healthyStrata {
+	const mostCachedRoutes = 1000
+
+	exchange, key := i.Route()
+	w.route = append(append(append(w.route[:0], exchange...), 0), key...)
+	baselines, isCached := w.byRoute[string(w.route)]
+	if isCached {
+		return baselines
+	}
+
+	for j := range w.healthy {
+		if h := &w.healthy[j]; w.wentTo(w.input, h.group, w.copies(), i) {
+			baselines = append(baselines, h)
+		}
+	}
+	if w.copies() == "" && len(w.byRoute) < mostCachedRoutes {
+		w.byRoute[string(w.route)] = baselines
+	}
+	return baselines
+}
+
+func (w *sampleWorker) copies() string {
+	if w.baseline == nil {
+		return ""
+	}
+	return w.baseline.Copies
 }

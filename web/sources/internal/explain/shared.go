@@ -23,12 +23,13 @@ import (
 // that [Groups] does not cover.
 func SharedByCause(ctx context.Context, in Input) (query.Shared, query.TimesOf, error) {
 	sample := newValueSample(&in)
-	if err := in.inspect(ctx, func() func(*query.Inspection) { return sample.add }); err != nil {
+	isSampled := func(s *query.Synopsis) bool { return len(s.Groups) > 0 && sample.standsFor(s) > 0 }
+	if err := in.inspect(ctx, isSampled, forAllWorkers(sample.add)); err != nil {
 		return query.Shared{}, 0, err
 	}
 
 	counts := sample.candidates()
-	err := counts.during(ctx, &in, func() func(*query.Inspection) { return func(*query.Inspection) {} })
+	err := counts.during(ctx, &in, hasFailed, forAllWorkers(func(*query.Inspection) {}))
 	cause := counts.causeOf[0]
 	return counts.shared(cause), counts.total.timesOf[cause], err
 }

@@ -223,13 +223,15 @@ func (c *valueCounts) newCounter() *valueCounter {
 	}
 }
 
-// during counts in a pass that also shows each message to another visitor.
-func (c *valueCounts) during(ctx context.Context, in *Input, newVisitor func() func(*query.Inspection)) error {
+// during counts in a pass that also shows each message to another visitor. wanted must accept all failures.
+func (c *valueCounts) during(
+	ctx context.Context, in *Input, wanted func(*query.Synopsis) bool, newVisitor func() func(*query.Inspection),
+) error {
 	var workers []*valueCounter
 	err := in.Messages(func(parts query.Parts) (err error) {
 		for p := 0; p < len(parts) && err == nil; p++ {
 			busy := 0 // the workers of the previous part have ended, so their counters go on here
-			err = parts[p:p+1].Inspect(ctx, in.By, in.Groups, func() func(*query.Inspection) {
+			err = parts[p:p+1].Inspect(ctx, in.By, in.Groups, wanted, func() func(*query.Inspection) {
 				if busy == len(workers) {
 					workers = append(workers, c.newCounter())
 				}

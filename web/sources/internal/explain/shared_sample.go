@@ -80,10 +80,23 @@ func newValueSample(in *Input) *valueSample {
 	return s
 }
 
+// standsFor returns for how many failures one stands, or 0 if it is not in the sample. One without a group stands for itself.
+func (s *valueSample) standsFor(failure *query.Synopsis) float64 {
+	for _, g := range failure.Groups {
+		if messages := float64(s.input.Counts[g]); priority(failure.Seq)*messages < float64(s.rows) {
+			return max(messages/float64(s.rows), 1)
+		}
+	}
+	if len(failure.Groups) == 0 {
+		return 1
+	}
+	return 0
+}
+
 // add may be called concurrently.
 func (s *valueSample) add(i *query.Inspection) {
 	for _, g := range i.Groups {
-		rank := priority(i) * float64(s.input.Counts[g])
+		rank := priority(i.Seq) * float64(s.input.Counts[g])
 		if rank >= float64(s.rows) {
 			continue
 		}
@@ -127,7 +140,7 @@ func (s *valueSample) addValue(g *groupValues, i *query.Inspection, v *query.Ins
 	}
 	g.bytes += len(s.key) + sampledValueOverhead
 	g.values[string(s.key)] = &sampledValue{
-		pathBytes: len(v.Path), count: 1, position: position, second: i.Time.Unix(),
+		pathBytes: len(v.Path), count: 1, position: position, second: i.Second,
 		timestamp: v.Kind == fieldtable.KindTimestamp, recordsFailure: i.RecordsFailure(v),
 	}
 }

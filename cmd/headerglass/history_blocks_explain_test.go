@@ -1,0 +1,79 @@
+package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+func TestExplanationsLimitTheirPassesOverAHistory(t *testing.T) {
+	testtier.Exhaustive(t)
+	t.Parallel()
+	h := openCounted(t, filepath.Join(t.TempDir(), "demo"))
+	defer func() { noError(t, h.Close()) }()
+	h.fill(t, 80_000)
+
+	status := source.Status{Mode: source.Drain, State: source.Consuming}
+	s, err := web.New(web.Config{
+		Sources:     []sources.Source{{Archive: h.archive, Status: func() source.Status { return status }}},
+		QueryBudget: time.Hour,
+	})
+	noError(t, err)
+	defer s.Close()
+	server := httptest.NewServer(s)
+	defer server.Close()
+
+	blocksOf := func(path string) int64 {
+		before := h.blocks.Load()
+		get(t, server.URL+path, http.StatusOK)
+		return h.blocks.Load() - before
+	}
+
+	var found struct {
+		Groups []struct{ Cause, Queue string }
+	}
+	noError(t, json.Unmarshal(get(t, server.URL+"/api/failures?explanations=0", http.StatusOK), &found))
+	cause := ""
+	for _, g := range found.Groups {
+		if g.Queue == "orders" { // the demo has healthy orders too
+			cause = g.Cause
+			break
+		}
+	}
+
+	if got := blocksOf("/api/count?cause=" + cause); got > 0 {
+		t.Errorf("the count of a cause decompresses %d blocks, want none", got)
+	}
+	h.archive.MarkLeft(func(seq uint64) bool { return seq%2 == 0 })
+	if got := blocksOf("/api/count?cause=" + cause); got > 0 {
+		t.Errorf("after messages have left, the count of a cause decompresses %d blocks, want none", got)
+	}
+
+	// Every block of the demo has a failure. Two passes read all failures, and the third only the groups with a finding.
+	pass := blocksOf("/api/count?q=" + url.QueryEscape("search('orders')"))
+	const ofPage = 70
+	for _, c := range []struct {
+		path string
+		most int64
+	}{
+		{"/api/failures", 5 * pass / 2},
+		{"/api/failures", 0},
+		{"/failures?longer=1", 5*pass/2 + ofPage},
+		{"/healthy?cause=" + cause, 2*pass + ofPage},
+	} {
+		got := blocksOf(c.path)
+		t.Logf("%s: %d blocks, and a pass has %d", c.path, got, pass)
+		if got > c.most {
+			t.Errorf("%s decompresses %d blocks, want at most %d; one pass has %d", c.path, got, c.most, pass)
+		}
+	}
+}
