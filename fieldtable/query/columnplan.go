@@ -85,7 +85,7 @@ func (p *planner) withoutIndex(n node) plan {
 		}
 		shape := p.byShape(n)
 		if !columnable(n) {
-			return withReceivedSince(n, shape)
+			return withReceived(n, shape)
 		}
 		column := newPlanColumn(n, p.reader(n), shape)
 		if p.matcher.shaped && shape.settled {

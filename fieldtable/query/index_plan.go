@@ -32,7 +32,7 @@ func (p *planner) withIndex(n node, without plan) plan {
 	case *condition:
 		if ends := index.extremes(n); ends != nil && isOrdering(n.test) {
 			p.indexed = true
-			return &planExtremes{ends: ends, test: n.test, without: without}
+			return &planExtremes{ends: ends, test: n.test, without: p.withSeconds(n, without)}
 		}
 		w.needle, w.condition = n.needle(), n
 		if n.body != nil {

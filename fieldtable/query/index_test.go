@@ -133,6 +133,43 @@ func TestIndexAnswersAsReadingDoes(t *testing.T) {
 	}
 }
 
+// The limits lie at the start of a second and within one, and among the messages of every segment.
+func TestIndexAnswersATimeRangeAsReadingDoes(t *testing.T) {
+	r := rand.New(rand.NewSource(1)) // #nosec G404 -- seeded on purpose
+	d := newIndexedDrawer(nil)
+	a := archive.New(archive.Config{MaxBytes: 1 << 20, SegmentBytes: 64 << 10, Shelf: d})
+	for i := range 20_000 {
+		m := testMessage{received: testTime.Add(time.Duration(i) * 45 * time.Millisecond)}
+		if i%2 == 0 {
+			m.table = encode.Table(func(e *encode.Encoder) {
+				e.Array("x-death", func(e *encode.Encoder) {
+					e.Nested("", func(e *encode.Encoder) {
+						e.Str("reason", "rejected")
+						e.Str("queue", "orders")
+						e.Timestamp("time", testTime.Unix()+int64(r.Intn(900)))
+					})
+				})
+			})
+		}
+		appendWithBody(a.Writer(), &m, nil)
+		d.fill(a)
+	}
+
+	for _, clock := range []string{"$time", "NOT $time", "$size = 0 AND $received"} {
+		for _, operator := range []string{"<", "<=", ">", ">="} {
+			for _, after := range []time.Duration{450 * time.Second, 450*time.Second + 90*time.Millisecond} {
+				q := compile(t, clock+" "+operator+" "+Text(testTime.Add(after).Format(time.RFC3339Nano)))
+				want, _ := q.Count(t.Context(), a.Snapshot(), PageRequest{plain: true})
+				got, err := q.Count(t.Context(), a.Snapshot(), PageRequest{})
+				if err != nil || got.Matched != want.Matched || got.Scanned > want.Scanned/5 {
+					t.Errorf("%s: got %d by reading %d messages, want %d and far fewer than %d: %v",
+						q, got.Matched, got.Scanned, want.Matched, want.Scanned, err)
+				}
+			}
+		}
+	}
+}
+
 func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, axis Axis) {
 	t.Helper()
 	describe := func(l Timeline) string { return fmt.Sprint(l.Count, l.First.UnixNano(), l.Last.UnixNano(), l.Bars) }
