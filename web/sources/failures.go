@@ -22,13 +22,13 @@ type Failures struct {
 	Truncated, Unrecorded, Ungrouped uint64
 	// Undecided counts the messages that may match too.
 	Undecided uint64
+	// Limited is counted for [Query.CountingLimited].
+	Limited uint64
 	// Axis is the time that each group's bars cover.
 	Axis     query.Axis
 	Coverage Coverage
 	// Explained is set once the groups have their insights.
 	Explained bool
-
-	limited uint64 // see Query.CountingLimited
 }
 
 // FailureGroup is the messages of one cause in all sources.
@@ -69,7 +69,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 	if last := v.set.lastFailures.Load(); last != nil && last.key == key && key != "" {
 		found := last.Failures
 		found.Groups = slices.Clone(found.Groups)
-		found.Coverage = v.CoverageOf(q).WithTruncated(found.Truncated).WithTruncated(found.limited)
+		found.Coverage = v.CoverageOf(q).WithTruncated(found.Truncated).WithTruncated(found.Limited)
 		return found, nil
 	}
 	found, err := v.groupFailures(ctx, q, limit)
@@ -115,7 +115,7 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 	}
 	found := Failures{
 		Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other, Ungrouped: causes.Ungrouped,
-		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Undecided: causes.Damaged, Axis: axis, limited: causes.Limited,
+		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Undecided: causes.Damaged, Axis: axis, Limited: causes.Limited,
 	}
 	for cause, g := range causes.Groups {
 		example := Key{Seq: g.Example}
@@ -133,7 +133,7 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 	if err != nil {
 		found.Coverage.TimedOut(causes.Scanned + causes.Skipped + causes.Answered)
 	}
-	found.Coverage = found.Coverage.WithTruncated(found.limited)
+	found.Coverage = found.Coverage.WithTruncated(found.Limited)
 	return found, nil
 }
 

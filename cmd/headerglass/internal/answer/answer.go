@@ -58,7 +58,7 @@ type Answer struct {
 	dialects map[string]*fieldtable.Dialect // by source
 	listed   int
 	sorted   []rankedMessage
-	counts   *counter // of values, or of the causes in batches; nil until there is one
+	sum      *batchSum // of values, or of the groups of batches; nil until one is added
 	groups   []sources.FailureGroup
 	batched  bool
 	replay   replay
@@ -200,7 +200,7 @@ func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {
 	case a.Top != nil:
 		return a.addValues(ctx, v)
 	case a.Failures:
-		err = a.addGroups(ctx, v)
+		return a.addGroups(ctx, v)
 	case a.Count:
 	case len(a.Order) > 0:
 		err = a.addSorted(ctx, v)
@@ -212,7 +212,7 @@ func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {
 	}
 
 	var values []*query.Operand
-	if a.Unreadable > unreadable || a.BodyFieldOfGroups() != nil {
+	if a.Unreadable > unreadable {
 		values = a.decidingValues()
 	}
 	n, _, err := v.Count(ctx, a.CountingLimited(values...), unlimited)
@@ -235,7 +235,7 @@ func (a *Answer) DialectOf(m archive.Message) *fieldtable.Dialect {
 
 // Empty reports whether no message has matched.
 func (a *Answer) Empty() bool {
-	return a.Matched == 0 && a.listed == 0 && a.counts == nil && len(a.groups) == 0 && a.Unreadable == 0
+	return a.Matched == 0 && a.listed == 0 && a.Unreadable == 0
 }
 
 func (a *Answer) list(m archive.Message) error {

@@ -22,7 +22,7 @@ const detailGap = " · "
 // writeCauses prints each group as the Failures page does, since no terminal is wide enough for a table of them:
 // what failed, what sets it apart if that is known, what its messages share, and its id, place and time.
 func (p *Printer) writeCauses(a *Answer) error {
-	groups := a.groups[:min(len(a.groups), cmp.Or(a.Rows, len(a.groups)))]
+	groups := firstRows(a.groups, a.Rows)
 
 	digits := 0
 	for i := range groups {

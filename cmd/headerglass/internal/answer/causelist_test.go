@@ -39,13 +39,3 @@ func TestCausesFitATerminal(t *testing.T) {
 		}
 	}
 }
-
-func TestBatchesKeepTheTextThatTheyShare(t *testing.T) {
-	var sum counted
-	for _, text := range []string{"status 503 for 17", "status 503 for 18"} {
-		sum.add(counted{Timeline: query.Timeline{Count: 1}, text: &sharedText{"status # for #", text}})
-	}
-	if got, want := sum.text.String(), "status 503 for #"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}

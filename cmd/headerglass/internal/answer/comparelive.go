@@ -102,13 +102,13 @@ func (l *LiveComparison) readAgain(ctx context.Context, into *replay) bool {
 	}
 
 	err := l.Reread(func(ctx context.Context, v sources.View) error {
-		into.add(ctx, v)
+		into.keep(ctx, v)
 		return into.err
 	})
 	if err != nil {
 		l.Notes = append(l.Notes, fmt.Sprintf("Arrivals that failed during the copy may count as healthy: %v.", err))
 	}
-	return into.encoder != nil && into.err == nil
+	return len(into.origins) > 0 && into.err == nil
 }
 
 // lookUpOrigins sets the origin of each group, by its first message.

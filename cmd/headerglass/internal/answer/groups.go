@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/heavy"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/sources"
@@ -20,41 +20,42 @@ func (a *Answer) AddBatch(ctx context.Context, v sources.View) error {
 }
 
 func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
-	q := a.Query
+	q := a.CountingLimited(a.BodyFieldOfGroups())
 	q.Limit = maxCauses
 	found, err := v.Failures(ctx, q, unlimited)
-	a.Bounded = a.Bounded || found.Other > found.Ungrouped
+	a.Matched += found.Matched
+	a.Undecided += found.Undecided
 	a.Ungrouped += found.Ungrouped
-	a.Truncated += found.Truncated
+	a.Truncated += found.Truncated + found.Limited
 	a.Unrecorded += found.Unrecorded
+	a.Bounded = a.Bounded || found.Other > found.Ungrouped
 	if err != nil || found.Failed == 0 {
 		return err
 	}
 	if !a.batched {
-		err = v.Explain(ctx, q, &found, unlimited)
+		err = v.Explain(ctx, a.Query, &found, unlimited)
 		a.groups = found.Groups
 		return err
 	}
-	a.replay.add(ctx, v)
-	if a.counts == nil {
-		a.counts = newCounter(maxCauses)
+
+	a.replay.keep(ctx, v)
+	for _, g := range found.Groups {
+		g.Bars = nil // each batch has an axis of its own
+		key := strings.Join([]string{g.ID, g.Queue, g.Type, g.Template, g.Site, g.Task, g.Condition, g.ValueType}, "\x00")
+		if err := a.addCount(keyCount{Key: key, Count: g.Count, Payload: &g}, maxCauses); err != nil {
+			return err
+		}
 	}
-	for i := 0; i < len(found.Groups) && err == nil; i++ {
-		g := &found.Groups[i]
-		messages := query.Timeline{Count: g.Count, First: g.First, Last: g.Last, Retried: g.Retried}
-		err = a.counts.add(counted{Timeline: messages, reason: g.Reason, text: &sharedText{g.Template, g.Text}},
-			g.ID, g.Queue, g.Type, g.Template, g.Site, g.Task, g.Condition, g.Value, g.ValueType, strconv.FormatBool(g.HasValue))
-	}
-	return err
+	return nil
 }
 
-// groupOf undoes the key of addGroups.
-func groupOf(e *heavy.Entry[counted]) sources.FailureGroup {
-	f := fieldsOf(e.Key)
-	return sources.FailureGroup{Timeline: e.Payload.Timeline, Text: e.Payload.text.String(), Cause: query.Cause{
-		Reason: e.Payload.reason, ID: f[0], Queue: f[1], Type: f[2], Template: f[3], Site: f[4], Task: f[5],
-		Condition: f[6], Value: f[7], ValueType: f[8], HasValue: f[9] == "true",
-	}}
+// addToGroup adds the messages that another batch has of the same group.
+func addToGroup(sum, g *sources.FailureGroup) {
+	sum.Add(g.Timeline)
+	sum.Text = sum.SharedText(sum.Text, g.Text)
+	if sum.Reason == "" || (g.Reason != "" && g.Reason < sum.Reason) {
+		sum.Reason = g.Reason
+	}
 }
 
 // FinishBatches adds up the groups of all batches, and explains them. The queue is released by then.
@@ -62,9 +63,11 @@ func (a *Answer) FinishBatches(ctx context.Context) error {
 	if !a.Failures {
 		return nil
 	}
-	entries, err := a.counted()
-	for _, e := range entries {
-		a.groups = append(a.groups, groupOf(e))
+
+	sums, bounded, err := a.sum.finish()
+	a.Bounded = a.Bounded || bounded
+	for _, sum := range sums {
+		a.groups = append(a.groups, *sum.Payload)
 	}
 	slices.SortFunc(a.groups, func(x, y sources.FailureGroup) int {
 		return cmp.Or(cmp.Compare(y.Count, x.Count), x.Compare(y.Cause))
@@ -83,7 +86,7 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 		names = []string{"count", "value", "value_type", "first", "last", "filter"}
 	}
 	names = append(names, "since", "until", "new", "explanations", "in_common", "other_failures", "times_of", "time_is_first", "most_attempts")
-	for _, g := range a.groups {
+	for _, g := range firstRows(a.groups, a.Rows) {
 		row := []cell{
 			number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
 			moment(g.First), moment(g.Last), {text: g.Filter()}, optional(g.ID), optional(g.Site),

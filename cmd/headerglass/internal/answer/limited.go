@@ -24,14 +24,9 @@ func (a *Answer) Narrowed(covered sources.Coverage) sources.Coverage {
 	return covered.WithTruncated(a.Truncated).WithUntimed(untimed)
 }
 
-// decidingValues returns the values that decide what is in the answer. A sort key does only if the list is cut.
+// decidingValues returns the sort keys that decide which messages are listed. They do only if the list is cut.
 func (a *Answer) decidingValues() (values []*query.Operand) {
-	switch {
-	case a.Top != nil:
-		return []*query.Operand{a.Top}
-	case a.Failures && a.By != nil:
-		return []*query.Operand{a.By}
-	case !a.Lists() || a.Rows == 0:
+	if a.Rows == 0 {
 		return nil
 	}
 

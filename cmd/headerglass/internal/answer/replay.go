@@ -1,14 +1,9 @@
 package answer
 
 import (
-	"bufio"
 	"context"
-	"encoding/gob"
 	"errors"
-	"io"
 	"time"
-
-	"github.com/klauspost/compress/s2"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -16,13 +11,11 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// replay keeps the batches of a queue in a spool, because explaining reads them three times and a queue is read once.
+// replay keeps the batches of a queue, because explaining reads them three times and a queue is read once.
 type replay struct {
-	spool      Spool
-	compressor *s2.Writer
-	encoder    *gob.Encoder
-	origins    []archive.Origin // of the queues, in the order in which they were read
-	dialect    *fieldtable.Dialect
+	spill[replayedMessage]
+	origins []archive.Origin // of the batches that were kept
+	dialect *fieldtable.Dialect
 	// err is the first failure. It costs the explanations, and not the groups.
 	err error
 }
@@ -32,28 +25,22 @@ type replayedMessage struct {
 	Received int64
 	Body     []byte
 	Removed  []archive.Span
-	Origin   int // an index into origins
+	Batch    int // an index into origins
 }
 
 const maxReplayBytes = 2 << 30
 
 var errReplayFull = errors.New("the messages take more than 2 GiB in the temporary directory")
 
-func (r *replay) add(ctx context.Context, v sources.View) {
-	if r.encoder == nil {
-		r.compressor = s2.NewWriter(&r.spool, s2.WriterConcurrency(1), s2.WriterBlockSize(256<<10))
-		r.encoder = gob.NewEncoder(r.compressor)
-	}
+func (r *replay) keep(ctx context.Context, v sources.View) {
 	if r.err != nil {
 		return
 	}
-	if origin := v.Archives()[0].Origin(); len(r.origins) == 0 || r.origins[len(r.origins)-1].Source != origin.Source {
-		r.origins, r.dialect = append(r.origins, *origin), v.Dialects()[0]
-	}
-	var next replayedMessage
+
+	r.origins = append(r.origins, *v.Archives()[0].Origin())
+	r.dialect = v.Dialects()[0]
 	r.err = v.EachStored(ctx, sources.Query{}, func(m archive.Message) error {
-		next = replayedMessage{m.Delivery(), m.ReceivedUnixNano(), m.Body(), m.Redactions(), len(r.origins) - 1}
-		return r.encoder.Encode(&next)
+		return r.add(&replayedMessage{m.Delivery(), m.ReceivedUnixNano(), m.Body(), m.Redactions(), len(r.origins) - 1})
 	})
 	if r.spool.size > maxReplayBytes {
 		r.err = errReplayFull
@@ -65,34 +52,27 @@ func (r *replay) add(ctx context.Context, v sources.View) {
 
 // batches shows the messages again.
 func (r *replay) batches(visit func(sources.View) error) error {
-	if r.err == nil {
-		r.err = r.compressor.Flush()
-	}
 	if r.err != nil {
 		return r.err
 	}
+
 	var batch sources.Batch
-	decoder := gob.NewDecoder(bufio.NewReaderSize(s2.NewReader(r.spool.reader(), s2.ReaderMaxBlockSize(256<<10)), 64<<10))
-	var m replayedMessage
-	for {
-		// gob leaves out zero values, and reuses the memory of slices.
-		m = replayedMessage{Delivery: wire.Delivery{Header: m.Delivery.Header[:0]}, Body: m.Body[:0]}
-		err := decoder.Decode(&m)
-		ended := errors.Is(err, io.EOF)
-		if err == nil && batch.Origin.Source != r.origins[m.Origin].Source {
-			err = visitBatch(&batch, r.dialect, visit)
-			batch = sources.Batch{Origin: r.origins[m.Origin]}
+	err := r.each(func(m *replayedMessage) error {
+		if origin := &r.origins[m.Batch]; origin.Source != batch.Origin.Source {
+			if err := visitBatch(&batch, r.dialect, visit); err != nil {
+				return err
+			}
+			batch = sources.Batch{Origin: *origin}
 		}
-		if err == nil {
-			_, err = batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, m.Removed)
-		}
-		if ended || (err == nil && batch.Full()) {
-			err = visitBatch(&batch, r.dialect, visit)
-		}
-		if ended || err != nil {
+		if _, err := batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, m.Removed); err != nil || !batch.Full() {
 			return err
 		}
+		return visitBatch(&batch, r.dialect, visit)
+	})
+	if err != nil {
+		return err
 	}
+	return visitBatch(&batch, r.dialect, visit)
 }
 
 func visitBatch(batch *sources.Batch, d *fieldtable.Dialect, visit func(sources.View) error) error {

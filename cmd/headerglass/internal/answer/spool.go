@@ -9,8 +9,8 @@ import (
 )
 
 // Spool holds output back while a queue is read, so that a slow reader such as a pager cannot keep
-// messages unacked. It also holds what a second pass needs. Beyond spoolMemory it uses a private temporary
-// file. The zero value is ready.
+// messages unacked. It also holds a spill. Beyond spoolMemory it uses a private temporary file.
+// The zero value is ready.
 type Spool struct {
 	head bytes.Buffer
 	file *os.File
@@ -40,16 +40,9 @@ func (s *Spool) Write(b []byte) (n int, err error) {
 
 // Drain writes everything to w, and removes the file.
 func (s *Spool) Drain(w io.Writer) error {
-	return s.read(func(r io.Reader) error {
-		_, err := io.Copy(w, r)
-		return err
-	})
-}
-
-// read hands everything to a function, and removes the file.
-func (s *Spool) read(do func(io.Reader) error) error {
 	defer s.discard()
-	return do(s.reader())
+	_, err := io.Copy(w, s.reader())
+	return err
 }
 
 // reader reads everything that was written so far.

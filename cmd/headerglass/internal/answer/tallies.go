@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"math"
-	"slices"
 	"strconv"
+	"strings"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/heavy"
-	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -40,63 +38,47 @@ func (a *Answer) addValues(ctx context.Context, v sources.View) error {
 	return err
 }
 
+// addValue keys a value by what its row shows. No type has a NUL in its name, and the keys sort by the text.
 func (a *Answer) addValue(text, typeName string, cut bool, n uint64) error {
-	if a.counts == nil {
-		a.counts = newCounter(maxValues)
-	}
 	if cut {
 		text += "…"
 	}
-	return a.counts.add(counted{Timeline: query.Timeline{Count: n}}, text, typeName)
+	return a.addCount(keyCount{Key: text + "\x00" + typeName, Count: n}, maxValues)
 }
 
-// Close removes the temporary file of an answer that was not printed.
+func (a *Answer) addCount(c keyCount, capacity int) error {
+	if a.sum == nil {
+		a.sum = newBatchSum(capacity)
+	}
+	return a.sum.add(c)
+}
+
+// Close removes the temporary files of the answer.
 func (a *Answer) Close() {
-	if a.counts != nil {
-		a.counts.spool.discard()
+	if a.sum != nil {
+		a.sum.overflow.spool.discard()
 	}
 	a.replay.spool.discard()
-}
-
-// counted returns the most frequent values or causes of all batches.
-func (a *Answer) counted() ([]*heavy.Entry[counted], error) {
-	if a.counts == nil {
-		return nil, nil
-	}
-	entries, bounded, err := a.counts.finish()
-	a.Bounded = a.Bounded || bounded
-	return entries, err
 }
 
 // tally returns the columns and the rows of the values or the groups, the most frequent first.
 func (a *Answer) tally() (names []string, rows [][]cell, err error) {
 	if a.Top == nil {
 		names, rows = a.groupRows()
-	} else {
-		var entries []*heavy.Entry[counted]
-		entries, err = a.counted()
-		names, rows = valueRows(entries)
+		return names, rows, nil
 	}
-	return names, rows[:min(len(rows), cmp.Or(a.Rows, len(rows)))], err
+
+	sums, bounded, err := a.sum.finish()
+	a.Bounded = a.Bounded || bounded
+	for _, value := range firstRows(sums, a.Rows) {
+		end := strings.LastIndexByte(value.Key, 0)
+		rows = append(rows, []cell{number(value.Count), optional(value.Key[end+1:]), {text: value.Key[:end]}})
+	}
+	return []string{"count", "type", "text"}, rows, err
 }
 
-func valueRows(entries []*heavy.Entry[counted]) (names []string, rows [][]cell) {
-	type value struct {
-		fields []string // the text and the type
-		count  uint64
-	}
-	values := make([]value, len(entries))
-	for i, e := range entries {
-		values[i] = value{fieldsOf(e.Key), e.Count}
-	}
-	slices.SortFunc(values, func(x, y value) int {
-		return cmp.Or(cmp.Compare(y.count, x.count), slices.Compare(x.fields, y.fields))
-	})
-	for _, v := range values {
-		rows = append(rows, []cell{number(v.count), optional(v.fields[1]), {text: v.fields[0]}})
-	}
-	return []string{"count", "type", "text"}, rows
-}
+// firstRows applies [Question.Rows].
+func firstRows[T any](all []T, rows int) []T { return all[:min(len(all), cmp.Or(rows, len(all)))] }
 
 // cell is one value of a row.
 type cell struct {
