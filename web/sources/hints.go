@@ -2,6 +2,8 @@ package sources
 
 import (
 	"context"
+	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 	"time"
@@ -33,6 +35,30 @@ func (hints Hints) Lines() (lines []string) {
 }
 
 func (hints Hints) String() string { return strings.Join(hints.Lines(), "\n") }
+
+// Keys returns a short text for each hint, by which a client that asks again and again knows those that it has shown.
+func (hints Hints) Keys() (keys []string) {
+	for _, hint := range hints {
+		keys = append(keys, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(lastingPart(hint)))))
+	}
+	return keys
+}
+
+// lastingPart leaves out what changes as more messages are read: examples, and how many messages lack a path.
+func lastingPart(hint query.Note) string {
+	const keyWords = 4
+
+	if len(hint.Readings) > 0 {
+		return strings.Join(hint.Readings, "\n")
+	}
+	for _, subject := range [...]string{" message has ", " none has "} {
+		if _, path, ok := strings.Cut(hint.Text, subject); ok {
+			return path
+		}
+	}
+	words := strings.Fields(hint.Text)
+	return strings.Join(words[:min(len(words), keyWords)], " ")
+}
 
 // Outcome is what a query has found.
 type Outcome struct {

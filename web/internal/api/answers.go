@@ -25,15 +25,17 @@ type matchCount struct {
 
 // hinted is a part of the responses to a filter.
 type hinted struct {
-	Hint          string `json:"hint,omitempty" doc:"what the filter or a path may have meant, a line for each hint"`
-	Untimed       uint64 `json:"untimed,omitempty" doc:"with time=event, the messages that from and to leave out, although they may belong in the range"`
-	FailedEarlier uint64 `json:"failed_earlier,omitempty" doc:"those of untimed that first failed before from, and again at an unknown time"`
+	Hint          string   `json:"hint,omitempty" doc:"what the filter or a path may have meant, a line for each hint"`
+	HintKeys      []string `json:"hint_keys,omitempty" doc:"one for each hint, which stays the same while only its counts and examples change"`
+	Untimed       uint64   `json:"untimed,omitempty" doc:"with time=event, the messages that from and to leave out, although they may belong in the range"`
+	FailedEarlier uint64   `json:"failed_earlier,omitempty" doc:"those of untimed that first failed before from, and again at an unknown time"`
 }
 
 func hintFor(r *http.Request, req *params.Request, matched, undecided uint64) hinted {
 	found := sources.Outcome{Matched: matched > 0, Decided: undecided == 0}
 	untimed := req.View.Untimed(r.Context(), req.Query)
-	return hinted{req.View.Hints(r.Context(), req.Query, found).String(), untimed.Missing(), untimed.FailedEarlier}
+	hints := req.View.Hints(r.Context(), req.Query, found)
+	return hinted{hints.String(), hints.Keys(), untimed.Missing(), untimed.FailedEarlier}
 }
 
 // Count serves the number of messages that match.

@@ -63,9 +63,9 @@ type Answer struct {
 	batched  bool
 	replay   replay
 
-	hinter     *sources.Hinter // nil until a view is added
-	remoteHint string          // an explorer's
-	toldHints  []string        // the keys of those that NewHints has returned
+	hinter      *sources.Hinter // nil until a view is added
+	remoteHints remoteHints
+	toldHints   []string // the keys of those that NewHints has returned
 
 	hideRemoteHint bool // it could quote a redacted value
 	remoteUntimed  sources.Untimed
@@ -129,65 +129,41 @@ func (a *Answer) Hints(covered sources.Coverage) []string {
 	if a.hinter != nil && covered.Why != "" {
 		a.hinter.StopShort()
 	}
-	return a.currentHints().Lines()
+	lines, _ := a.currentHints()
+	return lines
 }
 
-func (a *Answer) currentHints() sources.Hints {
+// currentHints returns the lines of the hints, and [sources.Hints.Keys].
+func (a *Answer) currentHints() (lines, keys []string) {
 	if a.hinter != nil {
-		return a.hinter.Hints()
+		hints := a.hinter.Hints()
+		return hints.Lines(), hints.Keys()
 	}
-	if a.hideRemoteHint && a.remoteHint != "" {
-		return parseHints("The explorer has a hint, which is not shown because it does not redact all of HEADERGLASS_REDACT.")
-	}
-	return parseHints(a.remoteHint)
-}
 
-// parseHints reads the hints of an explorer, whose API has them only as text. A hint's offers stay in one piece.
-func parseHints(text string) (hints sources.Hints) {
-	// An empty hint with an empty offer prints only the words between the two.
-	separator := sources.Hints{{Readings: []string{""}}}.String()
-
-	for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' }) {
-		problem, offers, hasOffers := strings.Cut(line, separator)
-		hint := query.Note{Text: problem}
-		if hasOffers {
-			hint.Readings = []string{offers}
-		}
-		hints = append(hints, hint)
+	text := a.remoteHints.Hint
+	if a.hideRemoteHint && text != "" {
+		text = "The explorer has a hint, which is not shown because it does not redact all of HEADERGLASS_REDACT."
 	}
-	return hints
+	lines = strings.FieldsFunc(text, func(r rune) bool { return r == '\n' })
+	if a.hideRemoteHint || len(a.remoteHints.Keys) != len(lines) {
+		return lines, lines
+	}
+	return lines, a.remoteHints.Keys
 }
 
 // NewHints returns the hints that it has not returned before, for a command that prints them while it reads. A hint
 // whose examples have changed is not new.
-func (a *Answer) NewHints() []string {
+func (a *Answer) NewHints() (untold []string) {
 	const mostTold = 10
 
-	var hints sources.Hints
-	for _, hint := range a.currentHints() {
-		key := hintKey(hint)
+	lines, keys := a.currentHints()
+	for i, key := range keys {
 		if len(a.toldHints) < mostTold && !slices.Contains(a.toldHints, key) {
-			hints = append(hints, hint)
+			untold = append(untold, lines[i])
 			a.toldHints = append(a.toldHints, key)
 		}
 	}
-	return hints.Lines()
-}
-
-// hintKey leaves out what changes as more messages are read: examples, and how many messages lack a path.
-func hintKey(hint query.Note) string {
-	const keyWords = 4
-
-	if len(hint.Readings) > 0 {
-		return strings.Join(hint.Readings, "\n")
-	}
-	for _, subject := range [...]string{" message has ", " none has "} {
-		if _, path, ok := strings.Cut(hint.Text, subject); ok {
-			return path
-		}
-	}
-	words := strings.Fields(hint.Text)
-	return strings.Join(words[:min(len(words), keyWords)], " ")
+	return untold
 }
 
 func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {

@@ -38,23 +38,35 @@ func TestAdvanceClock(t *testing.T) {
 func TestNewHints_OfAnExplorerDifferByTheirOffers(t *testing.T) {
 	var a Answer
 	for _, step := range []struct {
-		hint  string
+		hint  query.Note
 		isNew bool
 	}{
-		{sources.Hints{{Text: "1 message has b.", Readings: []string{"b = 1", "c = 1"}}}.String(), true},
-		{"2 messages have b. Did you mean: b = 1  Or: c = 1", false}, // as released explorers send it
-		{"2 messages have b. Did you mean: b = 2", true},
-		{"No value is above 5.", true},
-		{"No value is above 6.", false},
+		{query.Note{Text: "1 message has b.", Readings: []string{"b = 1", "c = 1"}}, true},
+		{query.Note{Text: "2 messages have b.", Readings: []string{"b = 1", "c = 1"}}, false},
+		{query.Note{Text: "2 messages have b.", Readings: []string{"b = 2"}}, true},
+		{query.Note{Text: "No value is above 5."}, true},
+		{query.Note{Text: "No value is above 6."}, false},
 	} {
+		hints := sources.Hints{step.hint}
 		var want []string
 		if step.isNew {
-			want = []string{step.hint}
+			want = hints.Lines()
 		}
 
-		a.remoteHint = step.hint
+		a.remoteHints = remoteHints{Hint: hints.String(), Keys: hints.Keys()}
 		if got := a.NewHints(); !slices.Equal(got, want) {
 			t.Errorf("%q: got %q, want %q", step.hint, got, want)
 		}
+	}
+}
+
+func TestNewHints_WithoutKeysDifferByTheirText(t *testing.T) {
+	var a Answer
+	a.remoteHints.Hint = "One hint.\nAnother."
+	if got, want := a.NewHints(), []string{"One hint.", "Another."}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := a.NewHints(); got != nil {
+		t.Errorf("asked again, got %q, want none", got)
 	}
 }

@@ -68,9 +68,9 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	}
 	var got struct {
 		remoteUntimed
+		remoteHints
 		Count, Undecided, Other uint64
 		Matched, Unreadable     uint64
-		Hint                    string
 		Truncated, Unrecorded   uint64
 		Ungrouped               uint64
 		Bounded, Explained      bool
@@ -93,7 +93,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		return sources.Coverage{}, s.notAnExplorer()
 	}
 	a.Matched = cmp.Or(got.Count, got.Matched)
-	a.remoteHint = got.Hint
+	a.remoteHints = got.remoteHints
 	a.remoteUntimed = got.local()
 	a.Undecided = got.Undecided - got.Unreadable
 	a.Unreadable = got.Unreadable
@@ -145,6 +145,12 @@ type remoteValue struct {
 	Count uint64
 }
 
+// remoteHints is the API's form of sources.Hints.
+type remoteHints struct {
+	Hint string
+	Keys []string `json:"hint_keys"`
+}
+
 // remoteUntimed is what an explorer says of the messages that a time range cannot decide.
 type remoteUntimed struct {
 	Untimed       uint64
@@ -158,8 +164,8 @@ func (u remoteUntimed) local() sources.Untimed {
 // remotePage is the header Headerglass-Page.
 type remotePage struct {
 	remoteUntimed
+	remoteHints
 	Next, End  string
-	Hint       string
 	Evicted    uint64
 	Damaged    uint64
 	Unreadable uint64
@@ -228,7 +234,7 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 		a.remoteUntimed = page.local()
 	}
 	if a.listed == 0 { // a later page without matches would explain an empty answer
-		a.remoteHint = page.Hint
+		a.remoteHints = page.remoteHints
 	}
 	// An empty source has an empty end. A request without a cursor would list the newest message first.
 	page.End = cmp.Or(page.End, "0")
@@ -247,7 +253,7 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 		} else if err != nil {
 			return page, fmt.Errorf("the response of the explorer at %s broke off: %w", s.URL.Redacted(), err)
 		}
-		a.remoteHint = page.Hint
+		a.remoteHints = page.remoteHints
 		if err := a.list(m); err != nil {
 			return page, err
 		}
