@@ -32,46 +32,41 @@ func TestExplanationsLimitTheirPassesOverAHistory(t *testing.T) {
 	server := httptest.NewServer(s)
 	defer server.Close()
 
-	blocksOf := func(path string) int64 {
+	blocksOf := func(path string, status int) int64 {
 		before := h.blocks.Load()
-		get(t, server.URL+path, http.StatusOK)
+		get(t, server.URL+path, status)
 		return h.blocks.Load() - before
 	}
 
 	var found struct {
-		Groups []struct{ Cause, Queue string }
+		Groups []struct{ Cause string }
 	}
 	noError(t, json.Unmarshal(get(t, server.URL+"/api/failures?explanations=0", http.StatusOK), &found))
-	cause := ""
-	for _, g := range found.Groups {
-		if g.Queue == "orders" { // the demo has healthy orders too
-			cause = g.Cause
-			break
-		}
-	}
+	cause := found.Groups[0].Cause
 
-	if got := blocksOf("/api/count?cause=" + cause); got > 0 {
+	if got := blocksOf("/api/count?cause="+cause, http.StatusOK); got > 0 {
 		t.Errorf("the count of a cause decompresses %d blocks, want none", got)
 	}
 	h.archive.MarkLeft(func(seq uint64) bool { return seq%2 == 0 })
-	if got := blocksOf("/api/count?cause=" + cause); got > 0 {
+	if got := blocksOf("/api/count?cause="+cause, http.StatusOK); got > 0 {
 		t.Errorf("after messages have left, the count of a cause decompresses %d blocks, want none", got)
 	}
 
 	// Every block of the demo has a failure. Two passes read all failures, and the third only the groups with a finding.
-	pass := blocksOf("/api/count?q=" + url.QueryEscape("search('orders')"))
+	pass := blocksOf("/api/count?q="+url.QueryEscape("search('orders')"), http.StatusOK)
 	const ofPage = 70
 	for _, c := range []struct {
-		path string
-		most int64
+		path   string
+		status int
+		most   int64
 	}{
-		{"/api/failures", 5 * pass / 2},
-		{"/api/failures", 0},
-		{"/failures?longer=1", 5*pass/2 + ofPage},
-		{"/healthy?cause=" + cause, 2*pass + ofPage},
+		{"/api/failures", http.StatusOK, 5 * pass / 2},
+		{"/api/failures", http.StatusOK, 0},
+		{"/failures?longer=1", http.StatusOK, 5*pass/2 + ofPage},
+		// One pass finds the originals. The index knows that no healthy message has the routing key.
+		{"/healthy?cause=" + cause, http.StatusNotFound, pass + ofPage},
 	} {
-		got := blocksOf(c.path)
-		t.Logf("%s: %d blocks, and a pass has %d", c.path, got, pass)
+		got := blocksOf(c.path, c.status)
 		if got > c.most {
 			t.Errorf("%s decompresses %d blocks, want at most %d; one pass has %d", c.path, got, c.most, pass)
 		}

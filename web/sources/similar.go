@@ -3,7 +3,6 @@ package sources
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -15,7 +14,7 @@ import (
 var ErrNoHealthy = errors.New("no healthy message of that queue is stored")
 
 // MostSimilarHealthy returns the message of the group's baseline that differs from its example in the fewest fields
-// and values. Of a large baseline it compares a sample. If limit is over first, it is the best so far.
+// and values. Of a large baseline it compares the newest. If limit is over first, it is the best so far.
 func (v View) MostSimilarHealthy(ctx context.Context, q Query, g *FailureGroup, limit time.Duration) (archive.Message, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
@@ -84,12 +83,11 @@ func (v View) featuresAt(ctx context.Context, q Query, key Key) (found features,
 	if err != nil {
 		return nil, err
 	}
-	only, err := query.Compile(fmt.Sprint("$seq = ", key.Seq))
-	if err != nil {
-		return nil, err
-	}
 
-	err = of.parts(only, q.whole()).Inspect(ctx, nil, nil, nil, func() func(*query.Inspection) {
+	only := of.parts(nil, q.whole())
+	only[0].Request.After = key.Seq - 1
+	only[0].Request.Before = key.Seq + 1
+	err = only.Inspect(ctx, nil, nil, nil, func() func(*query.Inspection) {
 		return func(i *query.Inspection) { found = featuresOf(i) }
 	})
 	return found, err

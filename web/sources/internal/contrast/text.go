@@ -68,8 +68,11 @@ func charactersOf[T string | []byte](text T) (set uint64) {
 
 // AppendSummary appends the value of a field of the form Prose: the length and the set of characters of its text.
 func AppendSummary(dst, text []byte) []byte {
-	length := uint64(utf8.RuneCount(text)) // #nosec G115 -- a length
-	return binary.BigEndian.AppendUint64(dst, length<<characterBits|charactersOf(text))
+	set, length := charactersOf(text), len(text)
+	if set&(1<<nonASCIIBit) != 0 {
+		length = utf8.RuneCount(text)
+	}
+	return binary.BigEndian.AppendUint64(dst, uint64(length)<<characterBits|set) // #nosec G115 -- a length
 }
 
 func (c *cell) isText() bool { return c.form == Text || c.form == Prose }

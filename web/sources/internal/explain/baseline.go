@@ -25,9 +25,21 @@ type Origin struct {
 	Compared []string
 }
 
-// inspect shows the messages that did not fail.
-func (b *Baseline) inspect(ctx context.Context, newVisitor func() func(*query.Inspection)) error {
-	return query.Parts{b.Part}.Inspect(ctx, nil, nil, func(s *query.Synopsis) bool { return !s.Failed }, newVisitor)
+// narrowedTo leaves out the routing keys that wentTo would refuse. An index answers that, so the unrelated traffic in a
+// history is not read.
+func (b *Baseline) narrowedTo(a *approach) query.Parts {
+	keys, areIDs := a.Keys()
+	text := "$routing_key IS NULL"
+	for _, key := range append(keys, "") {
+		text += " OR " + query.KindValue{Text: key, Set: true}.Filter("$routing_key")
+	}
+
+	part := b.Part
+	if filter, err := query.Compile(text); err == nil && !areIDs && b.Copies == "" { // long keys make it too long
+		part.Filter = filter
+		part.Request.IncludeDamaged = true
+	}
+	return query.Parts{part}
 }
 
 // originals recognizes the messages that became dead letters: a stream or a copy has them too, looking healthy.
@@ -99,34 +111,37 @@ func (c *census) firstCopyOf(group int, copies string, i *query.Inspection) stri
 	return c.firstCopies[arrival]
 }
 
-// ClosestHealthy returns the message with the least distance in a sample of the first group's baseline, and the index
-// of its source in in.Healthy. That is -1 if there is none. If ctx ends first, its error comes with the best so far.
-// distance is called concurrently.
+// ClosestHealthy returns the message with the least distance among the newest of the first group's baseline, and the
+// index of its source in in.Healthy. That is -1 if there is none. If ctx ends first, its error comes with the best so
+// far. distance is called concurrently.
 func ClosestHealthy(ctx context.Context, in Input, distance func(*query.Inspection) int) (source int, seq uint64, err error) {
-	const mostCompared = 4000
+	const mostCompared = 4000 // of each source
 
 	seen, err := takeCensus(ctx, &in)
 	if err == nil {
 		err = seen.findOriginals(ctx, &in)
 	}
 
-	sample := newStratum(mostCompared, mostCompared, 0) // its rows have no fields, so each costs 1
+	var compared []sampledRow
 	for n := 0; n < len(in.Healthy) && err == nil; n++ {
 		b := &in.Healthy[n]
-		err = b.inspect(ctx, forAllWorkers(func(i *query.Inspection) {
-			row := sampledRow{priority: priority(i.Seq), source: n}
-			if seen.wentTo(&in, 0, b.Copies, i) && sample.takes(row.priority) && !seen.originals.has(i) {
-				row.Seq = i.Seq
-				row.distance = distance(i)
-				sample.add(row)
+		sample := newStratum(mostCompared, mostCompared, 0) // its rows have no fields, so each costs 1
+
+		// A scan begins with the newest messages. With their age as the priority, the older ones are soon not read at all.
+		age := func(seq uint64) float64 { return float64(b.Snapshot.Last()-seq) / float64(b.Snapshot.Last()) }
+		wanted := func(s *query.Synopsis) bool { return !s.Failed && sample.takes(age(s.Seq)) }
+		err = b.narrowedTo(seen.approachOf[0]).Inspect(ctx, nil, nil, wanted, forAllWorkers(func(i *query.Inspection) {
+			if seen.wentTo(&in, 0, b.Copies, i) && !seen.originals.has(i) {
+				sample.add(sampledRow{Row: contrast.Row{Seq: i.Seq}, priority: age(i.Seq), source: n, distance: distance(i)})
 			}
 		}))
+		compared = append(compared, sample.rows...)
 	}
-	if len(sample.rows) == 0 {
+	if len(compared) == 0 {
 		return -1, 0, err
 	}
 
-	best := slices.MinFunc(sample.rows, func(a, b sampledRow) int {
+	best := slices.MinFunc(compared, func(a, b sampledRow) int {
 		return cmp.Or(cmp.Compare(a.distance, b.distance), cmp.Compare(b.Seq, a.Seq), cmp.Compare(a.source, b.source))
 	})
 	return best.source, best.Seq, err

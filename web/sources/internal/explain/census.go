@@ -23,10 +23,11 @@ type census struct {
 	byQueue    map[string]*approach
 
 	failed     uint64
-	timed      uint64  // failures that have a time
-	rare       uint64  // failures in no group
-	recorded   float64 // about how many failures record their time
+	timed      uint64 // failures that have a time
+	rare       uint64 // failures in no group
 	hasHealthy atomic.Bool
+	// These estimate how many failures record their time, and how many do not.
+	recorded, unrecorded float64
 	// originals is nil until they are found.
 	originals *originals
 	// firstCopies has, for a group that is compared with several queues, the one in which an arrival was met first.
@@ -80,7 +81,7 @@ func (a *approach) mayInclude(place string) bool {
 }
 
 // queueOf returns the queue that a failure is compared within. Groups by a value have none.
-func (in *Input) queueOf(i *query.Inspection) []byte {
+func (in *Input) queueOf(i *query.Synopsis) []byte {
 	if in.By != nil {
 		return nil
 	}
@@ -107,12 +108,12 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 			return false
 		}
 		c.add(in, s)
-		return c.originals != nil || c.values.standsFor(s) > 0
+		return c.originals != nil || c.standsFor(in, s) > 0
 	}
 	err := in.inspect(ctx, wanted, forAllWorkers(func(i *query.Inspection) { c.read(in, i) }))
 
 	const longestScan = 10 * 60 // seconds that a command reads a queue for
-	c.realTime = 2*c.recorded > float64(c.failed) || (!in.Scanned && c.last.second-c.first.second > longestScan)
+	c.realTime = c.recorded > c.unrecorded || (!in.Scanned && c.last.second-c.first.second > longestScan)
 	return c, err
 }
 
@@ -150,13 +151,26 @@ func (c *census) add(in *Input, s *query.Synopsis) {
 	}
 }
 
+// standsFor returns for how many failures the census reads one, or 0. It reads a sample of each group, and all failures
+// in no group that share a queue with one.
+func (c *census) standsFor(in *Input, s *query.Synopsis) float64 {
+	if c.isRareBesideGroup(in, s) {
+		return 1
+	}
+	return c.values.standsFor(s)
+}
+
+func (c *census) isRareBesideGroup(in *Input, s *query.Synopsis) bool {
+	return s.Failed && len(s.Groups) == 0 && c.byQueue[string(in.queueOf(s))] != nil
+}
+
 // read notes what only the bytes of a failure tell. It may be called concurrently.
 func (c *census) read(in *Input, i *query.Inspection) {
 	if c.originals != nil {
 		c.originals.add(i)
 	}
 
-	messages := c.values.standsFor(&i.Synopsis)
+	messages := c.standsFor(in, &i.Synopsis)
 	if messages == 0 {
 		return
 	}
@@ -168,11 +182,13 @@ func (c *census) read(in *Input, i *query.Inspection) {
 	c.addApproach(in, i)
 	if isRecorded {
 		c.recorded += messages
+	} else {
+		c.unrecorded += messages
 	}
 }
 
 func (c *census) addApproach(in *Input, i *query.Inspection) {
-	queue := in.queueOf(i)
+	queue := in.queueOf(&i.Synopsis)
 	if len(queue) == 0 {
 		for _, g := range i.Groups {
 			c.approachOf[g].add(in, i)

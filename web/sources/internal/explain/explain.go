@@ -167,6 +167,8 @@ func forAllWorkers(visit func(*query.Inspection)) func() func(*query.Inspection)
 	return func() func(*query.Inspection) { return visit }
 }
 
+func isHealthy(s *query.Synopsis) bool { return !s.Failed }
+
 func hasFailed(s *query.Synopsis) bool { return s.Failed }
 
 // priority is a number from 0 to 1 that decides whether a message is sampled. It depends on the message's position

@@ -111,7 +111,7 @@ func (s *sampler) fill(ctx context.Context, values *valueCounts) error {
 	}
 
 	for _, b := range s.input.Healthy {
-		if err := b.inspect(ctx, workers(&b)); err != nil {
+		if err := (query.Parts{b.Part}).Inspect(ctx, nil, nil, isHealthy, workers(&b)); err != nil {
 			return err
 		}
 	}
@@ -196,7 +196,7 @@ func (w *sampleWorker) visit(i *query.Inspection) {
 			row.NamesNumber = widths.Named
 		}
 		if s == w.rare {
-			row.queue = string(w.input.queueOf(i))
+			row.queue = string(w.input.queueOf(&i.Synopsis))
 		}
 		s.add(row)
 	}
@@ -224,7 +224,7 @@ func (w *sampleWorker) strataOf(i *query.Inspection, row *sampledRow) []*stratum
 			w.strata = append(w.strata, g.outside)
 		}
 	}
-	if i.Failed && len(i.Groups) == 0 && w.byQueue[string(w.input.queueOf(i))] != nil {
+	if w.isRareBesideGroup(w.input, &i.Synopsis) {
 		w.strata = append(w.strata, w.rare)
 	}
 

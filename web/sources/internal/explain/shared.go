@@ -23,7 +23,7 @@ import (
 // that [Groups] does not cover.
 func SharedByCause(ctx context.Context, in Input) (query.Shared, query.TimesOf, error) {
 	sample := newValueSample(&in)
-	isSampled := func(s *query.Synopsis) bool { return len(s.Groups) > 0 && sample.standsFor(s) > 0 }
+	isSampled := func(s *query.Synopsis) bool { return sample.standsFor(s) > 0 }
 	if err := in.inspect(ctx, isSampled, forAllWorkers(sample.add)); err != nil {
 		return query.Shared{}, 0, err
 	}

@@ -80,15 +80,12 @@ func newValueSample(in *Input) *valueSample {
 	return s
 }
 
-// standsFor returns for how many failures one stands, or 0 if it is not in the sample. One without a group stands for itself.
+// standsFor returns for how many failures one stands, or 0 if it is not in the sample.
 func (s *valueSample) standsFor(failure *query.Synopsis) float64 {
 	for _, g := range failure.Groups {
 		if messages := float64(s.input.Counts[g]); priority(failure.Seq)*messages < float64(s.rows) {
 			return max(messages/float64(s.rows), 1)
 		}
-	}
-	if len(failure.Groups) == 0 {
-		return 1
 	}
 	return 0
 }
