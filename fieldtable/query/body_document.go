@@ -17,9 +17,11 @@ type BodyDocument struct {
 	More   bool
 }
 
-// DocumentField is a member of an object, or an element of an array. Its Path is "" if no filter can read it.
+// DocumentField is a member of an object, or an element of an array.
 type DocumentField struct {
-	BodyField
+	// Path is its operand, such as $body.items[0].sku. It is "" if no filter can read it, or if it is very long.
+	Path  string
+	Value FacetValue
 	// Depth is the number of steps in its path.
 	Depth int
 	// JSON is set for a string that holds JSON, whose fields follow.
@@ -35,10 +37,10 @@ func DocumentOf(m archive.Message, limit int) BodyDocument {
 		return BodyDocument{}
 	}
 
-	r := documentReader{limit: limit, seen: map[string]bool{}}
-	r.message = m.Unwrapped()
+	r := documentReader{limit: limit}
+	r.open(m, nil)
 	text := body.Unquoted(r.bodyContent())
-	if !r.body.decoder.Walk(text, maxSteps, r.add) {
+	if !r.walkBody(text, nil, r.add) {
 		r.dropUnclosed(text)
 	}
 
@@ -49,55 +51,58 @@ func DocumentOf(m archive.Message, limit int) BodyDocument {
 }
 
 type documentReader struct {
-	Scratch
+	fieldWalker
 
 	document  BodyDocument
 	limit     int
 	innerJSON int // bytes
 
-	seen map[string]bool // paths
 	// repeatDepth is that of the member with a repeated name that is being read. Paths find only the first.
 	repeatDepth int
-	// lastPath leads to the last field, and lastIndexes has the index in Fields for each of its steps.
-	lastPath    []body.Step
+	// lastPaths has the last field and those around it, the outermost first, and lastIndexes their indexes in Fields.
+	lastPaths   []*walkedPath
 	lastIndexes []int
 }
 
-func (r *documentReader) add(path []body.Step, v body.Value) (more bool) {
+func (r *documentReader) add() body.Next {
+	r.keepPosition()
+	if !r.read() {
+		return body.Stop
+	}
+
 	d := &r.document
-	holdsJSON := v.Kind == '"' && len(path) < maxSteps && body.HoldsJSON(v.Text)
+	holdsJSON := r.datum.class == classText && r.depth() < maxSteps && body.HoldsJSON(r.datum.bytes)
 	if holdsJSON {
-		r.innerJSON += len(v.Text)
+		r.innerJSON += len(r.datum.bytes)
 	}
 	if d.More = len(d.Fields) == r.limit || r.innerJSON > maxInnerJSON; d.More {
-		return false
+		return body.Stop
 	}
 
-	field := DocumentField{BodyField: r.bodyField(path, v), Depth: len(path)}
-	isRedacted := (&bodyPath{path}).isPlaceholder(&r.message, v)
-	if r.isRepeat(&field) || isRedacted {
-		field.Path = ""
+	text := r.datum.bytes
+	shown := FacetValue{Text: string(text[:min(len(text), maxFacetText)]), Cut: len(text) > maxFacetText, Kind: r.datum.jsonKind()}
+	field := DocumentField{Value: shown, Depth: r.depth()}
+	if operand := r.path().operand; !r.isInRepeat() && !r.datum.removed && len(operand) <= maxFacetText {
+		field.Path = operand
 	}
 	if holdsJSON {
-		field.JSON = bytes.Clone(v.Text)
+		field.JSON = bytes.Clone(text)
 	}
 
-	r.lastPath = append(r.lastPath[:0], path...)
-	r.lastIndexes = append(r.lastIndexes[:len(path)-1], len(d.Fields))
+	r.lastPaths = append(r.lastPaths[:r.depth()-1], r.path())
+	r.lastIndexes = append(r.lastIndexes[:r.depth()-1], len(d.Fields))
 	d.Fields = append(d.Fields, field)
-	return true
+	return body.Enter
 }
 
-// isRepeat must be shown every field, in order.
-func (r *documentReader) isRepeat(field *DocumentField) bool {
-	if field.Depth <= r.repeatDepth {
+// isInRepeat must be called for every field, in order.
+func (r *documentReader) isInRepeat() bool {
+	if r.depth() <= r.repeatDepth {
 		r.repeatDepth = 0
 	}
-	if r.repeatDepth == 0 && r.seen[field.Path] {
-		r.repeatDepth = field.Depth
+	if r.repeatDepth == 0 && r.isRepeat() {
+		r.repeatDepth = r.depth()
 	}
-
-	r.seen[field.Path] = true
 	return r.repeatDepth > 0
 }
 
@@ -105,7 +110,7 @@ func (r *documentReader) isRepeat(field *DocumentField) bool {
 // whole values. They can only be those around the last field.
 func (r *documentReader) dropUnclosed(text body.Text) {
 	for i, index := range r.lastIndexes {
-		if r.body.decoder.Find(text, r.lastPath[:i+1], func(body.Value) bool { return false }) == body.Finished {
+		if r.body.decoder.Find(text, r.lastPaths[i].steps, func(body.Value) bool { return false }) == body.Finished {
 			return
 		}
 		r.document.Fields[index].Path = ""

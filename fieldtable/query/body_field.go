@@ -133,12 +133,13 @@ func isBodyOperand(word string) bool {
 }
 
 // bodyName writes a path without its $.
-func bodyName(path []body.Step) string {
-	var st steps
+func bodyName(path []body.Step) string { return stepsOf(path).inBody() }
+
+func stepsOf(path []body.Step) (all steps) {
 	for _, s := range path {
-		st = append(st, step{s.Name, s.Index})
+		all = append(all, step{s.Name, s.Index})
 	}
-	return st.inBody()
+	return all
 }
 
 func (st steps) inBody() string { return string(st.append([]byte(bodyProperty))) }
@@ -365,53 +366,23 @@ func (d *datum) jsonKind() fieldtable.Kind {
 	return fieldtable.KindTable
 }
 
-// BodyField is a value in a JSON body that is neither an object nor an array.
-type BodyField struct {
-	// Path is its operand, such as $body.items[0].sku.
-	Path  string
-	Value FacetValue
-}
-
-// BodyFields returns the first fields of m's body, or nil if it is not a JSON object or array. They include those
-// of JSON inside a string. more reports whether there are others.
-func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
-	var s Scratch
-	s.message = m
-	text := s.bodyContent()
-	s.body.decoder.Leaves(text, maxSteps, func(path []body.Step, v body.Value) bool {
-		if more = len(fields) == limit; !more {
-			if field := s.bodyField(path, v); field.Path != "" {
-				fields = append(fields, field)
-			}
+// BodyPaths returns the operands of the first values in m's JSON body, such as $body.items[0].sku. They include those
+// of JSON inside a string, but not objects and arrays.
+func BodyPaths(m archive.Message, limit int) (paths []string) {
+	var w fieldWalker
+	w.open(m, nil)
+	w.walkBody(w.bodyContent(), nil, func() body.Next {
+		if len(paths) == limit {
+			return body.Stop
 		}
-		return !more
+
+		w.keepPosition()
+		if path := w.path().operand; path != "" && len(path) <= maxFacetText && !isContainerKind(w.kind()) && w.read() {
+			paths = append(paths, path)
+		}
+		return body.Enter
 	})
-	return fields, more
-}
-
-// bodyField has no Path if that would be longer than maxFacetText.
-func (s *Scratch) bodyField(path []body.Step, v body.Value) BodyField {
-	s.datum.setJSON(v)
-	shown := v.Text[:min(len(v.Text), maxFacetText)]
-	field := BodyField{Value: FacetValue{Text: string(shown), Cut: len(shown) < len(v.Text), Kind: s.datum.jsonKind()}}
-	if hasLongNames(path) {
-		return field
-	}
-
-	if operand := "$" + bodyName(path); len(operand) <= maxFacetText {
-		field.Path = operand
-	}
-	return field
-}
-
-// hasLongNames reports whether a path is too long to be written out. A name in JSON has no limit, and each field below it
-// would repeat it.
-func hasLongNames(path []body.Step) bool {
-	length := 0
-	for _, step := range path {
-		length += len(step.Name)
-	}
-	return length > maxFacetText
+	return paths
 }
 
 // InBody writes the filter for the messages whose body contains a text.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,12 +35,7 @@ func TestBodyFields(t *testing.T) {
 }
 
 func TestBodyFieldsIncludeThoseOfJSONInAString(t *testing.T) {
-	fields, _ := BodyFields(bodyMessage(`{"oslo.message":"{\"event_type\":\"up\"}","text":"{no JSON","n":1}`, 0), 10)
-
-	var got []string
-	for _, field := range fields {
-		got = append(got, field.Path)
-	}
+	got := BodyPaths(bodyMessage(`{"oslo.message":"{\"event_type\":\"up\"}","text":"{no JSON","n":1}`, 0), 10)
 	if want := `$body."oslo.message" $body."oslo.message".event_type $body.text $body.n`; strings.Join(got, " ") != want {
 		t.Errorf("got %q, want %s", got, want)
 	}
@@ -173,7 +169,7 @@ func FuzzBodyFields(f *testing.F) {
 	f.Add(packed("[1]", gzip.NewWriter))
 	f.Fuzz(func(t *testing.T, text string) {
 		m := bodyMessage(text, 0)
-		fields, _ := BodyFields(m, 20)
+		fields := slices.DeleteFunc(DocumentOf(m, 40).Fields, func(f DocumentField) bool { return f.Path == "" || f.IsContainer() })
 		var decoded any
 		_ = json.Unmarshal([]byte(text), &decoded)
 		again, _ := json.Marshal(decoded)

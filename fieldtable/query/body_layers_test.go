@@ -70,7 +70,7 @@ func TestFiltersSearchWhatTheLayersHold(t *testing.T) {
 				InBody("ORD-4711"): Yes, `$body NOT LIKE '%ORD-4711%'`: No, `$body MATCHES 'ORD-\d+'`: Yes, `$body NOT MATCHES 'ORD-\d+'`: No,
 				`$body.order = 'ORD-4711'`: Yes, InBody("ORD-4712"): No, `$body NOT LIKE '%ORD-4712%'`: Yes,
 			})
-			if fields, _ := BodyFields(m, 10); len(fields) != 2 {
+			if fields := BodyPaths(m, 10); len(fields) != 2 {
 				t.Errorf("it offers the fields %v, want 2", fields)
 			}
 		})
@@ -184,7 +184,7 @@ func TestBodyInAnUnknownEncodingIsUndecided(t *testing.T) {
 	for name, m := range messages {
 		t.Run(name, func(t *testing.T) {
 			expectVerdicts(t, m, want)
-			if fields, _ := BodyFields(m, 10); fields != nil {
+			if fields := BodyPaths(m, 10); fields != nil {
 				t.Errorf("it offers the fields %v", fields)
 			}
 		})

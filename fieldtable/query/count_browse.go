@@ -81,7 +81,7 @@ func (c *facetCounter) browse(s *Scratch, d *datum, times uint64) (onlyTables bo
 }
 
 // countFields counts the names in a table, or in the tables of an array. Anything deeper than fieldtable.MaxDepth is read
-// as damage, which ends the recursion.
+// as damage, which ends the recursion. It runs for every match, and a fieldWalker would take twice as long.
 func (c *facetCounter) countFields(v *fieldtable.Value, depth byte, times uint64) (onlyTables bool) {
 	if array, ok := v.Array(); ok {
 		onlyTables = len(v.Raw()) > 0
@@ -189,24 +189,29 @@ func (b *valueBrowser) searchedText(d *datum, keyText []byte) []byte {
 	return b.text
 }
 
-// keySet has the keys of one message. Most have only one, which needs no hash.
+// keySet has the keys of one message or array. Most have only one, which needs no hash.
 type keySet struct {
-	first  []byte
-	others map[uint64]bool
-	seed   maphash.Seed
+	first    []byte
+	hasFirst bool
+	others   map[uint64]bool
+	seed     maphash.Seed
 }
 
 func (s *keySet) reset() {
-	s.first = s.first[:0]
-	if len(s.others) > 0 {
-		clear(s.others)
+	const mostCleared = 1024 // a large map is slow to clear
+
+	s.hasFirst = false
+	if len(s.others) > mostCleared {
+		s.others = nil
 	}
+	clear(s.others)
 }
 
 // add reports whether the key is new.
 func (s *keySet) add(key []byte) bool {
-	if len(s.first) == 0 {
-		s.first = append(s.first, key...)
+	if !s.hasFirst {
+		s.first = append(s.first[:0], key...)
+		s.hasFirst = true
 		return true
 	}
 	if s.others == nil {

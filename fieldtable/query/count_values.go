@@ -2,7 +2,6 @@ package query
 
 import (
 	"cmp"
-	"hash/maphash"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -118,12 +117,7 @@ const emptyArray = "[]"
 // countElements counts each distinct element of an array once, so that a count is the number of messages that the
 // element's filter selects. It reports false if the array has only elements that no filter names, such as tables.
 func (c *facetCounter) countElements(s *Scratch, array *datum, times uint64) (counted bool) {
-	if c.seen == nil {
-		c.seen = map[uint64]bool{}
-		c.seed = maphash.MakeSeed()
-	}
-	clear(c.seen)
-
+	c.seen.reset()
 	s.eachElement(array, false, func(element *datum) bool {
 		if element.nested() || element.class == classVoid {
 			return true
@@ -131,8 +125,8 @@ func (c *facetCounter) countElements(s *Scratch, array *datum, times uint64) (co
 
 		c.key = c.appendValueKey(c.key[:0], s, element)
 		c.markKey(element, true)
-		if hash := maphash.Bytes(c.seed, c.key); !c.seen[hash] {
-			c.seen[hash] = true
+		counted = true
+		if c.seen.add(c.key) {
 			c.addKey(element, times)
 		}
 		return true
@@ -143,7 +137,7 @@ func (c *facetCounter) countElements(s *Scratch, array *datum, times uint64) (co
 		c.addKey(array, times)
 		return true
 	}
-	return len(c.seen) > 0
+	return counted
 }
 
 func (v FacetValue) isEmptyArray() bool {

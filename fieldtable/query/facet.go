@@ -3,7 +3,6 @@ package query
 import (
 	"cmp"
 	"context"
-	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -142,9 +141,8 @@ type facetCounter struct {
 	key    []byte // scratch
 	tags   [256]uint64
 	values uint64
-	// seen has the hashes of the keys of one array.
-	seen map[uint64]bool
-	seed maphash.Seed
+	// seen has the keys of one array.
+	seen keySet
 	// forOptions keeps apart what a click cannot select alike; see markKey.
 	forOptions bool
 	// browser is set for [Parts.Browse].

@@ -29,7 +29,7 @@ func (i *Inspection) Fingerprint(ignore func(path []byte) bool) uint32 {
 		}
 		return true
 	}
-	w.showHeaders()
+	w.walkHeaders(w.showHeader)
 	return sum
 }
 

@@ -22,6 +22,7 @@ type nearPaths struct {
 	// lastName is the end of the operand, after its last dot. A message that mentions it may have the path that is meant.
 	lastName string
 	mention  finder
+	walker   fieldWalker
 
 	read, mentioning int // messages
 	// seen are the paths of values, with [*] for every index.
@@ -49,11 +50,10 @@ func newNearPaths(c *condition) *nearPaths {
 
 // add is shown a message that lacks the operand, and s has just matched it. It returns false if redaction hides its paths.
 func (p *nearPaths) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) (isVisible bool) {
+	p.walker.Scratch = s
 	if p.source.body != nil {
 		if content := s.bodyContent(); p.isWorthReading(content.Bytes) {
-			s.body.decoder.Leaves(content, maxSteps, func(path []body.Step, _ body.Value) bool {
-				return hasLongNames(path) || p.see((&condition{body: &bodyPath{path}}).allSteps())
-			})
+			p.walker.walkBody(content, nil, p.seeField)
 		}
 		return true
 	}
@@ -63,7 +63,7 @@ func (p *nearPaths) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) (i
 	}
 	cell := p.reader.Cell(m, d, s)
 	if cell.Set && !cell.Removed && p.isWorthReading(m.Header().Payload()) {
-		p.seeValue(nil, cell.Value)
+		p.walker.walkValue(&cell.Value, p.seeField)
 		written := p.source.path.steps
 		name := []byte(`"` + written[len(written)-1].name + `"`)
 		text, isText := (&datum{}).textOf(&cell.Value)
@@ -114,34 +114,35 @@ func (d *datum) textOf(v *fieldtable.Value) (text []byte, ok bool) {
 	return d.asText()
 }
 
-func (p *nearPaths) seeValue(at steps, v fieldtable.Value) {
-	if len(at) == maxSteps || len(p.seen) == 2*maxSampledPaths {
-		return
+// seeField sees the path of the walker's current field, unless that is a table or an array.
+func (p *nearPaths) seeField() body.Next {
+	w := &p.walker
+	if len(p.seen) == 2*maxSampledPaths {
+		return body.Stop
 	}
 
-	if table, ok := v.Table(); ok {
-		for fields := table.Scan(); fields.Next(); {
-			p.seeValue(append(at, step{string(fields.Name()), byName}), fields.Value())
+	if !isContainerKind(w.kind()) && w.read() && w.path().operand != "" {
+		path := w.path().steps
+		if !w.inBody {
+			path = path[1:] // the header is the root
 		}
-	} else if array, ok := v.Array(); ok {
-		for elements := array.Scan(); elements.Next(); {
-			p.seeValue(append(at, step{index: each}), elements.Value())
-		}
-	} else if len(at) > 0 {
-		p.see(slices.Clone(at))
+		p.see(stepsOf(path))
 	}
+	return body.Enter
 }
 
-func (p *nearPaths) see(path steps) (more bool) {
-	path = anyElement(path)
+func (p *nearPaths) see(path steps) {
+	for i := range path {
+		if path[i].index != byName {
+			path[i].index = each
+		}
+	}
 
 	// Bodies with ids as keys must leave room for the path that is meant.
 	isWanted := len(p.seen) < maxSampledPaths || (p.lastName != "" && p.mention.in([]byte(path.names().dotted())))
-	more = len(p.seen) < 2*maxSampledPaths
-	if more && isWanted && !slices.ContainsFunc(p.seen, func(known steps) bool { return slices.Equal(known, path) }) {
+	if isWanted && !slices.ContainsFunc(p.seen, func(known steps) bool { return slices.Equal(known, path) }) {
 		p.seen = append(p.seen, path)
 	}
-	return more
 }
 
 // meant returns the operand that resembles the written one most, or "".
@@ -285,31 +286,24 @@ func fieldWithValue(s *Scratch, d *datum, test predicate) (found string) {
 		return ""
 	}
 
-	var field datum
-	if d.value == nil {
-		var decoder body.Decoder
-		decoder.Leaves(body.Text{Bytes: d.bytes, Whole: true}, 1, func(path []body.Step, v body.Value) bool {
-			field.setJSON(v)
-			if len(path) == 1 && !field.nested() && test.holds(s, &field) == isYes {
-				found = string(steps{{path[0].Name, byName}}.append(nil))
-			}
-			return found == ""
-		})
-		return found
+	w := fieldWalker{Scratch: new(Scratch)} // s is in the middle of its own value
+	try := func() body.Next {
+		if w.isElement() {
+			return body.Stop
+		}
+		if !w.read() || w.datum.nested() || test.holds(s, &w.datum) != isYes {
+			return body.Skip
+		}
+		found = string(steps{{string(w.level().name), byName}}.append(nil))
+		return body.Stop
 	}
 
-	table, ok := d.value.Table()
-	if !ok {
-		return ""
+	if d.value == nil {
+		w.walkBody(body.Text{Bytes: d.bytes, Whole: true}, nil, try)
+	} else {
+		w.walkValue(d.value, try)
 	}
-	for fields := table.Scan(); fields.Next(); {
-		value := fields.Value()
-		field.setValue(&value)
-		if !field.nested() && test.holds(s, &field) == isYes {
-			return string(steps{{string(fields.Name()), byName}}.append(nil))
-		}
-	}
-	return ""
+	return found
 }
 
 // operandOfField returns the operand with a further step to a field of its table, or of each of its tables.

@@ -128,14 +128,11 @@ func (c *condition) hasEach() bool {
 }
 
 // allSteps returns the steps into a header or into the body.
-func (c *condition) allSteps() (all steps) {
+func (c *condition) allSteps() steps {
 	if c.body == nil {
 		return c.path.steps
 	}
-	for _, s := range c.body.steps {
-		all = append(all, step{s.Name, s.Index})
-	}
-	return all
+	return stepsOf(c.body.steps)
 }
 
 // moveTo gives the condition another operand. If that adds a [*], a negation moves in front of it:

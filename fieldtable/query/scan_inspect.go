@@ -3,6 +3,8 @@ package query
 import (
 	"bytes"
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -14,12 +16,11 @@ import (
 type Inspection struct {
 	Synopsis
 
-	scratch    *Scratch
-	message    archive.Message // as it is stored
-	matcher    Scratch
-	fields     fieldWalker
-	values     valueWalker
-	bodyValues bodyWalker
+	scratch *Scratch
+	message archive.Message // as it is stored
+	matcher Scratch
+	fields  fieldLister
+	values  valueLister
 }
 
 // Inspect shows the matches to a function, on all cores: newVisitor is called for each worker, one after the other.
@@ -208,13 +209,46 @@ const (
 	inspectedBodyElements = 32
 )
 
-// fieldWalker is the working memory of Inspection.Fields.
-type fieldWalker struct {
-	*Scratch
+// pathRole is what an inspection knows about a path, whichever message has it.
+type pathRole struct {
+	isKnown bool
+	// echoes is set if its name says that it records a failure. inReport is set if it does so in an envelope.
+	echoes, inReport bool
+	// isAsked is set if its value is asked for, and leadsToAsked if one inside it is.
+	isAsked, leadsToAsked bool
+}
+
+// role returns that of the current path. asked has sorted paths, the same in each call. If it is nil, all are asked for.
+func (w *fieldWalker) role(asked []string) pathRole {
+	path := w.path()
+	if path.role.isKnown {
+		return path.role
+	}
+
+	name := string(w.level().name)
+	_, isListed := slices.BinarySearch(asked, path.operand)
+	path.role = pathRole{
+		isKnown:      true,
+		echoes:       (w.inBody && failure.NamesException(name)) || (!w.inBody && w.depth() == 1 && failure.Echoes(name)),
+		inReport:     w.inBody && w.depth() == 1 && failure.EchoesInEnvelope(name),
+		isAsked:      asked == nil || isListed,
+		leadsToAsked: asked == nil || hasPathBelow(asked, path.operand),
+	}
+	return path.role
+}
+
+func hasPathBelow(sorted []string, parent string) bool {
+	at, _ := slices.BinarySearch(sorted, parent+".")
+	return at < len(sorted) && strings.HasPrefix(sorted[at], parent+".")
+}
+
+// fieldLister is the working memory of Inspection.Fields.
+type fieldLister struct {
+	fieldWalker
+
 	visit      func(InspectedField) bool
-	path       []byte
+	operand    []byte
 	properties []*property
-	echoes     map[string]bool // by header name
 }
 
 // Fields calls visit for what the publisher has sent, until it returns false: properties, then headers, then fields
@@ -224,21 +258,21 @@ func (i *Inspection) Fields(visit func(InspectedField) (more bool)) (allHeaders,
 	w := &i.fields
 	w.Scratch, w.visit = i.scratch, visit
 	exchange, routingKey := i.Route()
-	w.path = append(w.path[:0], "$failure.exchange"...)
+	w.operand = append(w.operand[:0], "$failure.exchange"...)
 	w.showText(exchange)
-	w.path = append(w.path[:0], "$failure.routing_key"...)
+	w.operand = append(w.operand[:0], "$failure.routing_key"...)
 	w.showText(routingKey)
 	w.showProperties()
-	return w.showHeaders(), w.showBody(i.Wrapped())
+	return w.walkHeaders(w.showHeader), w.showBody(i.Wrapped())
 }
 
-func (w *fieldWalker) showText(text []byte) {
+func (w *fieldLister) showText(text []byte) {
 	if len(text) > 0 && string(text) != failure.Redacted {
-		w.visit(InspectedField{Path: w.path, Text: text})
+		w.visit(InspectedField{Path: w.operand, Text: text})
 	}
 }
 
-func (w *fieldWalker) showProperties() {
+func (w *fieldLister) showProperties() {
 	if w.properties == nil {
 		for _, name := range []string{
 			"publisher", "size", "type", "content_type", "content_encoding", "priority", "delivery_mode", "user_id",
@@ -253,100 +287,26 @@ func (w *fieldWalker) showProperties() {
 		if p.load(w.Scratch, &w.datum) != present {
 			continue
 		}
-		w.path = append(append(w.path[:0], '$'), p.name...)
+		w.operand = append(append(w.operand[:0], '$'), p.name...)
 		switch isID := p.name == "message_id" || p.name == "correlation_id" || p.name == "reply_to"; {
 		case isID || w.datum.removed:
-			w.visit(InspectedField{Path: w.path})
+			w.visit(InspectedField{Path: w.operand})
 		case p.kind == propertyText:
 			w.showText(w.datum.bytes)
 		default:
-			w.visit(InspectedField{Path: w.path, Text: w.displayed(&w.datum), Number: true})
+			w.visit(InspectedField{Path: w.operand, Text: w.displayed(&w.datum), Number: true})
 		}
 	}
 }
 
-func (w *fieldWalker) showHeaders() (all bool) {
-	if state := w.tableState(); state != present {
-		return state == absent
+func (w *fieldLister) showHeader() body.Next {
+	if w.level().index >= inspectedElements || w.role(nil).echoes {
+		return body.Skip
 	}
-	scan := w.table().Scan()
-	for scan.Next() {
-		name, v := scan.Name(), scan.Value()
-		if w.echoesFailure(name) {
-			continue
-		}
-		w.path = appendName(w.path[:0], string(name))
-		if !w.showValue(&v) {
-			return false
-		}
-		if v.Kind() == fieldtable.KindTable { // a dot in a bare name is a part of the name
-			w.path = appendQuoted(w.path[:0], string(name))
-		}
-		if !w.showInside(&v, 1) {
-			return false
-		}
-	}
-	return scan.Err() == nil
+	return w.show()
 }
 
-func (w *fieldWalker) echoesFailure(header []byte) bool {
-	echoes, known := w.echoes[string(header)]
-	if !known {
-		if len(w.echoes) == 0 || len(w.echoes) > maxCauses {
-			w.echoes = map[string]bool{}
-		}
-		echoes = failure.Echoes(string(header))
-		w.echoes[string(header)] = echoes
-	}
-	return echoes
-}
-
-func (w *fieldWalker) showValue(v *fieldtable.Value) (more bool) {
-	f := InspectedField{Path: w.path, Kind: v.Kind()}
-	w.load(v)
-	if class := w.datum.class; !w.datum.removed && class != classOther && class != classVoid && class != classTime {
-		f.Text, f.Number = w.displayed(&w.datum), w.datum.number()
-		if w.repeatsFailure(f.Text) {
-			return true
-		}
-	}
-	return w.visit(f)
-}
-
-// repeatsFailure recognizes an application's own copy of the exception.
-func (w *fieldWalker) repeatsFailure(text []byte) bool {
-	f, _ := w.failure()
-	return f != nil && len(text) > 0 && (bytes.Equal(text, f.Type) || bytes.Equal(text, f.Message))
-}
-
-// showInside shows what a table or an array holds. w.path is that of v.
-func (w *fieldWalker) showInside(v *fieldtable.Value, depth int) (more bool) {
-	var scan fieldtable.Scanner
-	table, isTable := v.Table()
-	array, isArray := v.Array()
-	switch {
-	case depth == inspectedDepth || (!isTable && !isArray):
-		return true
-	case isTable:
-		scan = table.Scan()
-	default:
-		scan = array.Scan()
-	}
-	parent := len(w.path)
-	for n := 0; (isTable || n < inspectedElements) && scan.Next(); n++ {
-		next, inner := step{index: each}, scan.Value()
-		if isTable {
-			next = step{string(scan.Name()), byName}
-		}
-		w.path = steps{next}.append(w.path[:parent])
-		if !w.showValue(&inner) || !w.showInside(&inner, depth+1) {
-			return false
-		}
-	}
-	return true
-}
-
-func (w *fieldWalker) showBody(wrapped bool) (whole bool) {
+func (w *fieldLister) showBody(wrapped bool) (whole bool) {
 	if w.message.BodyRedacted() {
 		return false
 	}
@@ -355,53 +315,56 @@ func (w *fieldWalker) showBody(wrapped bool) (whole bool) {
 		return text.Whole
 	}
 
-	var isTuple [inspectedDepth]bool // by depth, for the arrays around the current value
-	var ends [inspectedDepth + 1]int // by depth, where the path of the parent ends; 0 if that is skipped
-	w.path = append(w.path[:0], "$"+bodyProperty...)
-	ends[0] = len(w.path)
-
-	return w.body.decoder.Walk(text, inspectedDepth, func(path []body.Step, v body.Value) bool {
-		depth := len(path) - 1
-		last := path[depth]
-		if hasLongNames(path) {
-			return true
+	var isTuple [inspectedDepth + 1]bool // by depth, for the arrays around the current value
+	return beginsLikeJSON(text.Bytes) && w.walkBody(text, nil, func() body.Next {
+		if w.level().index >= inspectedBodyElements || w.path().operand == "" {
+			return body.Skip
+		}
+		if role := w.role(nil); role.echoes || (wrapped && role.inReport) {
+			return body.Skip
 		}
 
-		echoes := failure.NamesException(last.Name) || (wrapped && depth == 0 && failure.EchoesInEnvelope(last.Name))
-		if ends[depth] == 0 || last.Index >= inspectedBodyElements || echoes {
-			ends[depth+1] = 0
-			return true
+		if w.level().index == 0 {
+			isTuple[w.depth()] = w.kind() != fieldtable.KindTable
 		}
-
-		show := func(index int) bool {
-			w.path = steps{{last.Name, index}}.append(w.path[:ends[depth]])
-			ends[depth+1] = len(w.path)
-			return w.showJSON(v)
+		if w.isElement() && isTuple[w.depth()] {
+			if !isContainerKind(w.kind()) && w.show() == body.Stop {
+				return body.Stop
+			}
+			w.keepPosition()
 		}
-		if last.Index == 0 {
-			isTuple[depth] = v.Kind != '{'
-		}
-
-		switch {
-		case last.Index == byName:
-			return show(byName)
-		case !isTuple[depth]:
-			return show(each)
-		case v.Kind == '{' || v.Kind == '[':
-			return show(last.Index)
-		}
-		return show(each) && show(last.Index)
+		return w.show()
 	})
 }
 
-func (w *fieldWalker) showJSON(v body.Value) (more bool) {
-	w.datum.setJSON(v)
-	f := InspectedField{Path: w.path, Kind: w.datum.jsonKind(), Number: v.Kind == '0'}
-	if f.Number {
-		f.Kind = fieldtable.KindDecimal
+// show visits the current field, unless it is a header with an application's own copy of the exception.
+func (w *fieldLister) show() body.Next {
+	if !w.read() {
+		return body.Stop
 	}
-	if w.datum.class != classOther && w.datum.class != classVoid {
-		f.Text = v.Text
+
+	w.operand = append(w.operand[:0], w.path().operand...)
+	f := InspectedField{Path: w.operand, Kind: w.kind()}
+	if d := &w.datum; !d.removed && d.class != classOther && d.class != classVoid && d.class != classTime {
+		f.Text, f.Number = d.bytes, d.number()
+		if !w.inBody { // a value of the body is shown as it is written
+			f.Text = w.displayed(d)
+		}
 	}
-	return w.visit(f)
+
+	switch {
+	case !w.inBody && w.repeatsFailure(f.Text):
+		return body.Skip
+	case !w.visit(f):
+		return body.Stop
+	case w.depth() == inspectedDepth:
+		return body.Skip
+	}
+	return body.Enter
+}
+
+// repeatsFailure reports whether a text is the type or the message of the current message's exception.
+func (s *Scratch) repeatsFailure(text []byte) bool {
+	f, _ := s.failure()
+	return f != nil && len(text) > 0 && (bytes.Equal(text, f.Type) || bytes.Equal(text, f.Message))
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/body"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
 )
 
@@ -23,41 +24,22 @@ const (
 	keyIsText    = 1
 )
 
-// These limit the memory of a worker if a publisher makes up names.
-const (
-	mostWalkedFields  = 1024
-	walkedDepth       = 3
-	longestWalkedPath = 300
-)
+// valueDepth is how deep the fields of tables and objects are shown.
+const valueDepth = 3
 
-// valueWalker is the working memory of Inspection.Values.
-type valueWalker struct {
-	*Scratch
+// valueLister is the working memory of Inspection.Values and Inspection.BodyValues.
+type valueLister struct {
+	fieldWalker
+
 	visit      func(*InspectedValue)
 	current    InspectedValue
 	properties []walkedProperty
-	headers    walkedField
-	fields     int
-	// messages numbers the current message.
-	messages uint64
-	elements map[string]bool
-	values   [walkedDepth]fieldtable.Value
+	elements   keySet
 }
 
 type walkedProperty struct {
 	*property
 	path string
-}
-
-// walkedField caches the path of a header, or of a field of a table.
-type walkedField struct {
-	// prefix is the path as the start of a longer one.
-	name, path, prefix string
-	// first is the first field inside it, and next the one after it, as last seen. That spares most lookups.
-	first, next *walkedField
-	// lastMessage finds a repeated name, of which a filter sees only the first.
-	lastMessage uint64
-	inside      map[string]*walkedField
 }
 
 // Values calls visit once for each value that a filter can name: of the properties, the headers, the fields of their
@@ -66,23 +48,14 @@ func (i *Inspection) Values(visit func(*InspectedValue)) {
 	w := &i.values
 	w.Scratch = i.scratch
 	w.visit = visit
-	w.messages++
-	if w.fields > mostWalkedFields {
-		w.headers = walkedField{}
-		w.fields = 0
-	}
 
 	w.showProperties()
-	if w.tableState() == present {
-		w.showTable(w.table().Scan(), &w.headers, 0)
-	}
+	w.walkHeaders(w.showHeader)
 }
 
 // RecordsFailure reports whether a value is a copy of the current message's exception.
 func (i *Inspection) RecordsFailure(v *InspectedValue) bool {
-	f, _ := i.scratch.failure()
-	text := v.Key[valueKeyHead:]
-	return f != nil && len(text) > 0 && (bytes.Equal(text, f.Type) || bytes.Equal(text, f.Message))
+	return i.scratch.repeatsFailure(v.Key[valueKeyHead:])
 }
 
 // EchoesFailure reports whether the name of a header, or the path of a field in it, says that it records a failure.
@@ -99,7 +72,7 @@ func CountsOwnRetries(path string) bool {
 	return strings.HasPrefix(path, "x-") && failure.CountsRetries(path)
 }
 
-func (w *valueWalker) showProperties() {
+func (w *valueLister) showProperties() {
 	if w.properties == nil {
 		for _, name := range []string{
 			"failure.exchange", "failure.routing_key", "publisher", "type", "content_type", "content_encoding", "priority", "delivery_mode",
@@ -127,74 +100,36 @@ func (w *valueWalker) showProperties() {
 	}
 }
 
-func (w *valueWalker) showTable(scan fieldtable.Scanner, parent *walkedField, depth int) {
-	expected := &parent.first
-	for scan.Next() {
-		if *expected == nil || (*expected).name != string(scan.Name()) {
-			*expected = w.fieldOf(parent, scan.Name())
-		}
-		field := *expected
-		expected = &field.next
-
-		if field.lastMessage == w.messages || len(field.path) > longestWalkedPath {
-			continue
-		}
-		field.lastMessage = w.messages
-
-		v := &w.values[depth]
-		*v = scan.Value()
-		w.load(v)
-		switch kind := v.Kind(); {
-		case kind == fieldtable.KindArray:
-			w.showElements(field.path)
-		case kind != fieldtable.KindTable && !w.datum.removed:
-			w.show(field.path, kind, &w.datum)
-		case kind == fieldtable.KindTable && depth+1 < walkedDepth:
-			table, _ := v.Table()
-			w.showTable(table.Scan(), field, depth+1)
-		}
-	}
-}
-
-func (w *valueWalker) fieldOf(parent *walkedField, name []byte) *walkedField {
-	if field := parent.inside[string(name)]; field != nil {
-		return field
+func (w *valueLister) showHeader() body.Next {
+	path := w.path().operand
+	if w.isRepeat() || len(path) > longestWalkedPath {
+		return body.Skip
 	}
 
-	field := &walkedField{name: string(name)}
-	if parent == &w.headers {
-		field.path = string(appendName(nil, field.name))
-		field.prefix = string(appendQuoted(nil, field.name)) // a dot in a bare name is a part of the name
-	} else {
-		field.path = string(steps{{field.name, byName}}.append([]byte(parent.prefix)))
-		field.prefix = field.path
+	w.read()
+	switch kind := w.header.Kind(); {
+	case kind == fieldtable.KindArray:
+		w.showElements(path)
+	case kind != fieldtable.KindTable && !w.datum.removed:
+		w.show(path, kind, &w.datum)
+	case kind == fieldtable.KindTable && w.depth() < valueDepth:
+		return body.Enter
 	}
-
-	if parent.inside == nil {
-		parent.inside = map[string]*walkedField{}
-	}
-	parent.inside[field.name] = field
-	w.fields++
-	return field
+	return body.Skip
 }
 
 // showElements shows each text of the loaded array once.
-func (w *valueWalker) showElements(path string) {
-	if w.elements == nil || len(w.elements) > mostWalkedFields { // a large map is slow to clear
-		w.elements = map[string]bool{}
-	}
-	clear(w.elements)
-
+func (w *valueLister) showElements(path string) {
+	w.elements.reset()
 	w.eachElement(&w.datum, false, func(element *datum) bool {
-		if text, isText := element.asText(); isText && !w.elements[string(text)] {
-			w.elements[string(text)] = true
+		if text, isText := element.asText(); isText && w.elements.add(text) {
 			w.show(path, fieldtable.KindArray, element)
 		}
 		return true
 	})
 }
 
-func (w *valueWalker) show(path string, kind fieldtable.Kind, d *datum) {
+func (w *valueLister) show(path string, kind fieldtable.Kind, d *datum) {
 	key := append(w.current.Key[:0], byte(kind), 0, 0)
 	text, isText := d.asText()
 	switch {

@@ -92,7 +92,7 @@ type fieldSampler struct {
 
 	path    []body.Step
 	counter facetCounter
-	scratch Scratch
+	walker  fieldWalker
 }
 
 // sample says how the newest matches were read. isFull is set if a limit may have left out older ones.
@@ -126,26 +126,29 @@ func (f *fieldSampler) add(m archive.Message, d *fieldtable.Dialect) (size int) 
 		return 0
 	}
 
-	s := &f.scratch
-	s.message = m
-	s.start(d, nil, nil)
-	text := s.bodyContent()
+	w := &f.walker
+	w.open(m, d)
+	text := w.bodyContent()
 	if len(text.Bytes) == 0 && text.Whole {
 		return 0
 	}
 
 	hasNames := false
 	f.counter.browser.field = 0
-	maxArrays := maxSteps - len(f.path) - 1
-	outcome := s.body.decoder.Members(text, f.path, maxArrays, func(member body.Member) {
-		hasNames = true
-		if maxArrays >= 0 && len(member.Name) <= maxFacetText && f.counter.browser.finds(member.Name) {
-			f.counter.addField(member.Name, fieldTraits(jsonTag(member.Kind), byte(member.Arrays)), 1) // #nosec G115 -- below maxSteps
+	whole := w.walkBody(text, f.path, func() body.Next {
+		if w.isElement() {
+			return body.Enter
 		}
+
+		hasNames = true
+		if name := w.level().name; len(f.path) < maxSteps && len(name) <= maxFacetText && f.counter.browser.finds(name) {
+			f.counter.addField(name, fieldTraits(w.tag(), byte(w.depth()-1)), 1) // #nosec G115 -- below maxSteps
+		}
+		return body.Skip
 	})
 
 	switch {
-	case outcome == body.Finished:
+	case whole:
 	case uint64(len(m.Body())) < m.BodySize() && len(text.Bytes) == 0, !text.Whole && beginsLikeJSON(text.Bytes):
 		f.Cut++
 	case !hasNames:
@@ -157,21 +160,4 @@ func (f *fieldSampler) add(m archive.Message, d *fieldtable.Dialect) (size int) 
 func beginsLikeJSON(text []byte) bool {
 	text = bytes.TrimLeft(text, " \t\r\n")
 	return len(text) > 0 && (text[0] == '{' || text[0] == '[')
-}
-
-// jsonTag returns the tag of the field table type that is closest to a kind of JSON value.
-func jsonTag(kind byte) byte {
-	switch kind {
-	case '"':
-		return 'S'
-	case '0':
-		return 'd'
-	case 't', 'f':
-		return 't'
-	case '{':
-		return 'F'
-	case '[':
-		return 'A'
-	}
-	return 'V'
 }

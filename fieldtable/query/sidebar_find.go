@@ -55,8 +55,8 @@ func (p Parts) FindFields(ctx context.Context, text string) (found FoundFields, 
 type fieldFinder struct {
 	finder
 
-	fields  map[string]Field // by operand
-	scratch Scratch
+	fields map[string]Field // by operand
+	walker fieldWalker
 }
 
 func (*fieldFinder) section(field Field) int {
@@ -68,70 +68,39 @@ func (*fieldFinder) section(field Field) int {
 
 // add returns how many bytes of m it has read.
 func (f *fieldFinder) add(m archive.Message, d *fieldtable.Dialect) (size int) {
-	shown := m.Unwrapped()
-	encoded, _ := shown.HeaderTable()
-	for headers := fieldtable.View(encoded, d).Scan(); headers.Next(); {
-		f.addInside(&shown, &headers, path{name: string(headers.Name())})
-	}
+	w := &f.walker
+	w.open(m, d)
+	w.walkHeaders(f.addField)
+	encoded, _ := w.message.HeaderTable()
 	if m.BodyRedacted() {
 		return len(encoded)
 	}
 
-	s := &f.scratch
-	s.message = m
-	s.start(d, nil, nil)
-	text := body.Unquoted(s.bodyContent())
-	s.body.decoder.Walk(text, maxSteps, func(at []body.Step, v body.Value) bool {
-		if last := at[len(at)-1]; last.Index == byName && f.in([]byte(last.Name)) && !hasLongNames(at) {
-			f.addField("$"+anyElement((&condition{body: &bodyPath{at}}).allSteps()).inBody(), jsonTag(v.Kind))
-		}
-		return len(f.fields) < maxFoundFields
-	})
+	text := body.Unquoted(w.bodyContent())
+	w.walkBody(text, nil, f.addField)
 	return len(encoded) + len(text.Bytes)
 }
 
-// addInside searches the table or array that parent has read last.
-func (f *fieldFinder) addInside(m *archive.Message, parent *fieldtable.Scanner, at path) {
-	inner, ok := parent.Into()
-	for ok && len(at.steps) < maxSteps && inner.Next() {
-		next := step{index: each}
-		if inner.Name() != nil {
-			if hasRedactedName(m, inner.Field()) {
-				continue
-			}
-			next = step{string(inner.Name()), byName}
-		}
-
-		here := path{at.name, append(at.steps, next)}
-		if next.index == byName && f.in(inner.Name()) {
-			f.addField(here.String(), inner.Value().Tag())
-		}
-		f.addInside(m, &inner, here)
+// addField adds the walker's current field, if its name has the text.
+func (f *fieldFinder) addField() body.Next {
+	w := &f.walker
+	isFull := len(f.fields) == maxFoundFields
+	if isFull && w.inBody {
+		return body.Stop
 	}
-}
 
-// hasRedactedName is true inside a redacted table, whose names are asterisks.
-func hasRedactedName(m *archive.Message, field fieldtable.Field) bool {
-	name := m.Header().HeaderTableOffset() + field.Offset + 1
-	return m.Redacted() && m.RemovedWithin(name, name+len(field.Name))
-}
+	isHeader := !w.inBody && w.depth() == 1
+	if isHeader || w.isElement() || !f.in(w.level().name) || !w.read() {
+		return body.Enter
+	}
 
-func (f *fieldFinder) addField(operand string, tag byte) {
+	operand := w.path().operand
 	if _, isKnown := f.fields[operand]; !isKnown {
-		if len(f.fields) == maxFoundFields || len(operand) > maxFacetText {
-			return
+		if isFull || operand == "" || len(operand) > maxFacetText {
+			return body.Enter
 		}
 		f.fields[operand] = Field{Name: operand, Operand: operand, Tags: map[byte]uint64{}}
 	}
-	f.fields[operand].Tags[tag]++
-}
-
-// anyElement replaces each index in a path with [*].
-func anyElement(at steps) steps {
-	for i := range at {
-		if at[i].index != byName {
-			at[i] = step{index: each}
-		}
-	}
-	return at
+	f.fields[operand].Tags[w.tag()]++
+	return body.Enter
 }

@@ -246,10 +246,7 @@ func (h *Hinter) wantsBody() bool {
 
 func (h *Hinter) addBody(m archive.Message) {
 	h.sampled++
-	fields, _ := query.BodyFields(m.Unwrapped(), sampledBodyFields)
-	for _, field := range fields {
-		h.evidence.BodyPaths = append(h.evidence.BodyPaths, field.Path)
-	}
+	h.evidence.BodyPaths = append(h.evidence.BodyPaths, query.BodyPaths(m, sampledBodyFields)...)
 }
 
 // countTruncated counts the undecided messages of which only a part of the body is stored.

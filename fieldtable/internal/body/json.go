@@ -72,8 +72,8 @@ type search struct {
 	end int64 // where truncated text ends; -1 if it is whole
 	// done is set when there is no reason to read on, and failed if that reason is an error.
 	done, failed bool
-	// members is set for [Decoder.Members].
-	members *memberList
+	// walker is set for [Walker.Walk], and goes into the values at the path.
+	walker *Walker
 }
 
 func (s *search) check(err error) bool {
@@ -95,8 +95,8 @@ func (s *search) skip() {
 func (s *search) descend(path []Step, consume bool, visit func(Value) bool) {
 	tokens := &s.d.tokens
 	if len(path) == 0 {
-		if s.members != nil {
-			s.listMembers()
+		if s.walker != nil {
+			*s = s.walker.enterNext(*s, 1)
 		} else if v, ok := s.value(); ok {
 			s.done = !visit(v)
 		}
@@ -146,13 +146,18 @@ func (s *search) descendIntoString(path []Step, visit func(Value) bool) {
 	if !ok || !holdsJSON(v.Text) {
 		return
 	}
+	inner := s.within(v.Text)
+	inner.descend(path, false, visit)
+	s.done, s.failed = inner.done, inner.failed
+}
+
+// within returns a search through the content of a string. s must wait until that has ended.
+func (s *search) within(content []byte) search {
 	if s.d.embedded == nil {
 		s.d.embedded = new(tokenizer)
 	}
-	inner := search{d: s.d.embedded, end: -1, members: s.members}
-	inner.d.begin(v.Text)
-	inner.descend(path, false, visit)
-	s.done, s.failed = inner.done, inner.failed
+	s.d.embedded.begin(content)
+	return search{d: s.d.embedded, end: -1, walker: s.walker}
 }
 
 func (s *search) value() (Value, bool) {
@@ -174,14 +179,6 @@ func (s *search) value() (Value, bool) {
 	return v, true
 }
 
-// Leaves calls visit for each value that is neither an object nor an array, until it returns false or the
-// text stops being JSON. A string that holds JSON is followed by the values in it. The arguments are valid during the call.
-func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (more bool)) {
-	d.walkThroughStrings(Unquoted(text), nil, maxDepth, func(path []Step, v Value) bool {
-		return ((v.Kind == '{' || v.Kind == '[') && len(path) < maxDepth) || visit(path, v)
-	})
-}
-
 // Unquoted returns the content of JSON that was encoded twice, and any other text as it is.
 func Unquoted(text Text) Text {
 	if quoted := bytes.TrimSpace(text.Bytes); bytes.HasPrefix(quoted, []byte(`"`)) {
@@ -194,61 +191,3 @@ func Unquoted(text Text) Text {
 
 // HoldsJSON reports whether a path goes on into a string with this content.
 func HoldsJSON(content []byte) bool { return holdsJSON(content) }
-
-// Walk is Leaves with each object and array before its content. Their Text is only the opening bracket, unless they
-// are at maxDepth. It reports whether it has reached the end of an object or an array.
-// Like Find, it goes on into a string that holds JSON.
-func (d *Decoder) Walk(text Text, maxDepth int, visit func([]Step, Value) (more bool)) (whole bool) {
-	return d.walkThroughStrings(text, nil, maxDepth, visit)
-}
-
-func (d *tokenizer) walkThroughStrings(text Text, root []Step, maxDepth int, visit func([]Step, Value) bool) bool {
-	return d.walk(text, root, maxDepth, func(path []Step, v Value) bool {
-		if !visit(path, v) {
-			return false
-		}
-		if v.Kind != '"' || len(path) == maxDepth || !holdsJSON(v.Text) {
-			return true
-		}
-
-		if d.embedded == nil {
-			d.embedded = new(tokenizer)
-		}
-		return d.embedded.walkThroughStrings(Text{v.Text, true}, path, maxDepth, visit)
-	})
-}
-
-// walk visits what is inside a text, whose own path is root.
-func (d *tokenizer) walk(text Text, root []Step, maxDepth int, visit func([]Step, Value) bool) (whole bool) {
-	d.begin(text.Bytes)
-	s := search{d: d, end: int64(len(text.Bytes))}
-	if text.Whole {
-		s.end = -1
-	}
-	var walk func(path []Step)
-	walk = func(path []Step) {
-		kind := d.tokens.PeekKind()
-		if (kind != '{' && kind != '[') || len(path) == maxDepth {
-			v, ok := s.value()
-			s.done = !ok || len(path) == 0 || !visit(path, v)
-			return
-		}
-		_, _ = d.tokens.ReadToken()
-		opened := d.tokens.InputOffset()
-		s.done = len(path) > len(root) && !visit(path, Value{byte(kind), text.Bytes[opened-1 : opened]})
-		const toClosing = '}' - '{' // as from [ to ]
-		for i := 0; !s.done && d.tokens.PeekKind() != kind+toClosing; i++ {
-			step := Step{Index: i}
-			if kind == '{' {
-				name, _ := s.value()
-				step = Step{string(name.Text), ByName}
-			}
-			if !s.done {
-				walk(append(path, step))
-			}
-		}
-		_, _ = d.tokens.ReadToken()
-	}
-	walk(append(make([]Step, 0, min(maxDepth, 8)), root...))
-	return !s.done
-}
