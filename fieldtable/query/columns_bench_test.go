@@ -84,14 +84,14 @@ func BenchmarkColumns(b *testing.B) {
 		}},
 		{"histogram", func(b *testing.B, s archive.Snapshot) func(PageRequest) (uint64, error) {
 			return func(r PageRequest) (uint64, error) {
-				h, err := Parts{{compile(b, "tenant = acme"), s, r}}.Histogram(context.Background(), 120, nil, 5)
+				h, err := Parts{{compile(b, "tenant = acme"), s, r}}.Histogram(context.Background(), axisOver(s, 120), nil, 5)
 				return h.Matched, err
 			}
 		}},
 		{"histogram-by-value", func(b *testing.B, s archive.Snapshot) func(PageRequest) (uint64, error) {
 			o := operand(b, "tenant")
 			return func(r PageRequest) (uint64, error) {
-				h, err := Parts{{compile(b, ""), s, r}}.Histogram(context.Background(), 120, o, 5)
+				h, err := Parts{{compile(b, ""), s, r}}.Histogram(context.Background(), axisOver(s, 120), o, 5)
 				return h.Matched, err
 			}
 		}},

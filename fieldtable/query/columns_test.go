@@ -141,7 +141,7 @@ func sameAnswers(t *testing.T, s archive.Snapshot, q *Filter, o *Operand, r Page
 	}
 	same("the facet", facet(r), facet(plain))
 	histogram := func(r PageRequest, split *Operand) []any {
-		h, err := Parts{{q, s, r}}.Histogram(t.Context(), 100, split, math.MaxInt)
+		h, err := Parts{{q, s, r}}.Histogram(t.Context(), axisOver(s, 100), split, math.MaxInt)
 		return []any{h.Counts, h.Series, h.Other, h.None, h.Start, h.Width, h.Matched, h.Damaged, err}
 	}
 	top := func(r PageRequest, descending bool) []any {

@@ -31,19 +31,15 @@ func (r *PageRequest) eventSecondsReader(columns archive.Columns) *secondsReader
 	return reader
 }
 
-// of returns the column of a segment, nil where there is none.
-func (r *secondsReader) of(g archive.Segment) *archive.Column {
-	return r.columns.Of(g, r.name(), &r.builder, func(b *archive.ColumnBuilder) { r.build(g, b) })
-}
-
-// ofSome is of for a question about n messages. To find $time takes so long that a few do not pay for a new column.
+// ofSome returns the column of a segment for a question about n messages, or nil. To find $time takes so long that a few
+// do not pay for a new column.
 func (r *secondsReader) ofSome(g archive.Segment, n int) *archive.Column {
 	const leastShare = 4
 
 	if r.dialect != nil && leastShare*n < g.Len() {
 		return r.columns.Stored(g, r.name())
 	}
-	return r.of(g)
+	return r.columns.Of(g, r.name(), &r.builder, func(b *archive.ColumnBuilder) { r.build(g, b) })
 }
 
 // name is written like no operand.
@@ -62,12 +58,15 @@ func (r *secondsReader) build(g archive.Segment, b *archive.ColumnBuilder) {
 			g.Warm(i, g.Len(), func(uint16) (int, bool) { return -1, true })
 		}
 		g.Load(i, &m)
-		if r.dialect != nil {
-			r.add(r.scratch.EventTime(m, r.dialect), b)
-		} else {
-			r.add(m.Received(), b)
-		}
+		r.add(r.timeOf(&m), b)
 	}
+}
+
+func (r *secondsReader) timeOf(m *archive.Message) time.Time {
+	if r.dialect != nil {
+		return r.scratch.EventTime(*m, r.dialect)
+	}
+	return m.Received()
 }
 
 func (r *secondsReader) add(at time.Time, b *archive.ColumnBuilder) {

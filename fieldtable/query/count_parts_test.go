@@ -111,7 +111,7 @@ func checkFrequentKeys(t *testing.T, parts Parts, total uint64, frequent map[str
 	check("kinds", got, kinds.Other, err)
 
 	clear(got)
-	h, err := parts.Histogram(t.Context(), 10, operand(t, "tenant"), 5)
+	h, err := parts.Histogram(t.Context(), Axis{testTime, time.Hour, 1}, operand(t, "tenant"), 5)
 	for _, s := range h.Series {
 		got[s.Text] = s.Total
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -17,7 +18,19 @@ type Axis struct {
 	Bars  int
 }
 
-// Timeline counts messages by $time.
+// End is when the last bar ends.
+func (a Axis) End() time.Time { return a.Start.Add(time.Duration(a.Bars) * a.Width) }
+
+// BarAt returns the bar of a moment, if it has one.
+func (a Axis) BarAt(at time.Time) (bar int, ok bool) {
+	if a.Bars == 0 {
+		return 0, false
+	}
+	bar = a.bar(at)
+	return bar, bar >= 0 && bar < a.Bars
+}
+
+// Timeline counts messages over time.
 type Timeline struct {
 	Count       uint64
 	First, Last time.Time
@@ -46,11 +59,8 @@ func (t *Timeline) Add(other Timeline) {
 	if other.Count == 0 {
 		return
 	}
-	if other.HasTimes() && (!t.HasTimes() || other.First.Before(t.First)) {
-		t.First = other.First
-	}
-	if other.HasTimes() && (!t.HasTimes() || other.Last.After(t.Last)) {
-		t.Last = other.Last
+	if other.HasTimes() {
+		t.cover(other.First, other.Last)
 	}
 	t.Count += other.Count
 	t.NoTime.add(other.NoTime)
@@ -58,174 +68,189 @@ func (t *Timeline) Add(other Timeline) {
 	if len(t.Bars) == 0 {
 		t.Bars = make([]uint64, len(other.Bars))
 	}
-	for i, n := range other.Bars {
-		t.Bars[i] += n
+	addAll(t.Bars, other.Bars)
+}
+
+// cover widens First and Last for messages that are about to be counted.
+func (t *Timeline) cover(first, last time.Time) {
+	if !t.HasTimes() || first.Before(t.First) {
+		t.First = first
+	}
+	if !t.HasTimes() || last.After(t.Last) {
+		t.Last = last
 	}
 }
 
-// Timeline counts the messages that match by $time. If ctx ends first, its error comes with what was
-// counted so far.
-func (q *Filter) Timeline(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Timeline, Explain, error) {
-	return q.timeline(ctx, s, &r, func(part *Timeline, columns archive.Columns) collector {
-		index := r.index(columns)
-		each := r.visitEach(func(s *Scratch) { part.note(&s.message, r.timeOf(s), axis) },
-			func(g archive.Segment) bool { return part.addSummary(index.section(g, sectionTime), axis) })
-		if !r.countsSeconds(axis) {
-			return each
-		}
-		return &secondsCounter{eachMessage: each, seconds: r.eventSecondsReader(columns), line: part, axis: axis}
-	})
-}
+// Timeline counts the matches by the time in an operand, which is a timestamp or an integer in the dialect's
+// unit. It leaves out messages without one; matched counts them too. A nil clock is $time.
+//
+// By $time and $received, First and Last are rounded down to seconds, which a column can answer. By $received on an axis
+// with bars, they are only exact to their bar.
+func (p Parts) Timeline(
+	ctx context.Context, clock *Operand, axis Axis,
+) (all Timeline, matched uint64, explain Explain, err error) {
+	var lines []*Timeline
+	var readers []*valueCollector
 
-// receivedTimeline is Timeline by the time of receipt, which every message has, if r counts seconds.
-func (q *Filter) receivedTimeline(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Timeline, Explain, error) {
-	r.OmitNoTime = false
-	return q.timeline(ctx, s, &r, func(part *Timeline, columns archive.Columns) collector {
-		each := r.visitEach(func(s *Scratch) { part.note(&s.message, s.message.Received(), axis) }, nil)
-		return &secondsCounter{eachMessage: each, seconds: newSecondsReader(columns), line: part, axis: axis}
-	})
-}
+	for i := 0; i < len(p) && err == nil; i++ {
+		part := p[i]
+		var scanned Explain
+		scanned, err = part.Filter.scan(ctx, part.Snapshot, part.Request, func(columns archive.Columns) collector {
+			c := newTimelineCounter(part.Request, columns, axis)
+			lines = append(lines, &c.line)
 
-func (r *PageRequest) countsSeconds(axis Axis) bool {
-	return r.WholeSeconds && axis.inSeconds() && !r.plain
-}
-
-// timeline adds up the shares of all workers.
-func (q *Filter) timeline(
-	ctx context.Context, s archive.Snapshot, r *PageRequest, newCollector func(*Timeline, archive.Columns) collector,
-) (Timeline, Explain, error) {
-	var parts []*Timeline
-	explain, err := q.scan(ctx, s, *r, func(columns archive.Columns) collector {
-		part := new(Timeline)
-		parts = append(parts, part)
-		return newCollector(part, columns)
-	})
-	var all Timeline
-	for _, part := range parts {
-		all.Add(*part)
+			switch {
+			case clock == nil || clock.text == "$time":
+				c.seconds = part.Request.eventSecondsReader(columns)
+			case clock.text == "$received":
+				c.request.OmitNoTime = false // every message has that time
+			default:
+				readers = append(readers, newValueCollector(&part, clock, columns, c.addValue))
+				return readers[len(readers)-1]
+			}
+			return c
+		})
+		explain.Add(scanned)
 	}
-	if r.WholeSeconds {
+
+	for _, line := range lines {
+		all.Add(*line)
+	}
+	for _, reader := range readers {
+		matched += reader.matched
+		explain.Unreadable += reader.unreadable
+	}
+	if readers == nil {
+		matched = all.Count
 		all.First = all.First.Truncate(time.Second)
 		all.Last = all.Last.Truncate(time.Second)
 	}
-	return all, explain, err
+	return all, matched, explain, err
 }
 
-// secondsCounter adds to a timeline from a column of seconds. It reads the messages of which that knows no second.
-type secondsCounter struct {
-	*eachMessage
-	seconds *secondsReader
-	line    *Timeline
+// timelineCounter is one worker's share of a count over time. It adds up a column of seconds, and reads the messages of
+// which that knows no second.
+type timelineCounter struct {
+	request PageRequest
 	axis    Axis
-	byCode  []uint32 // scratch
-	timed   []int32  // scratch
+	line    Timeline
+
+	// seconds says whether the times are $time or those of receipt.
+	seconds *secondsReader
+	index   indexReader
+	// split is nil unless the values of an operand split the bars.
+	split *seriesCounter
+
+	// Scratch. byCode counts the matches in each second of a segment, and barOf has its bar, or -1.
+	timed  []int32
+	byCode []uint32
+	barOf  []int
 }
 
-func (c *secondsCounter) readsFailures() bool { return c.seconds.dialect != nil }
+// newTimelineCounter counts by the time of receipt.
+func newTimelineCounter(r PageRequest, columns archive.Columns, axis Axis) *timelineCounter {
+	line := Timeline{Bars: make([]uint64, axis.Bars)}
+	return &timelineCounter{request: r, axis: axis, line: line, seconds: newSecondsReader(columns), index: r.index(columns)}
+}
 
-func (c *secondsCounter) segment(g archive.Segment, matches []int32) {
-	if c.addWhole(g, matches) {
+func (c *timelineCounter) shape(uint16, uint64) bool { return false }
+
+func (c *timelineCounter) readsFailures() bool { return c.seconds.dialect != nil }
+
+// addValue adds so many messages by the value of another clock.
+func (c *timelineCounter) addValue(_ *Scratch, d *datum, times uint64) {
+	if at, ok := d.time(cmp.Or(c.request.Dialect, orLenient(c.request.ArchiveDialect))); ok {
+		c.line.addInstants(&storedInstants{count: times, first: at, last: at}, c.axis)
+	}
+}
+
+func (c *timelineCounter) message(m archive.Message) {
+	if c.request.omits(&m) {
+		c.line.note(&m, time.Time{}, c.axis)
 		return
 	}
+
+	at := c.seconds.timeOf(&m)
+	c.line.cover(at, at)
+	c.line.Count++
+	if bar, ok := c.axis.BarAt(at); ok {
+		c.line.Bars[bar]++
+		if c.split != nil {
+			c.split.addMessage(&m, bar)
+		}
+	}
+}
+
+func (c *timelineCounter) segment(g archive.Segment, matches []int32) {
+	if !c.axis.inSeconds() {
+		showEach(c, g, matches)
+		return
+	}
+
 	if c.request.omitsSome(g) {
 		var omitted NoTime
 		c.timed, omitted = partByTime(g, matches, c.timed[:0])
 		c.line.Add(Timeline{Count: omitted.Count, NoTime: omitted})
 		matches = c.timed
 	}
+	if len(matches) == 0 || c.addAtOnce(g, len(matches)) {
+		return
+	}
 
 	column := c.seconds.ofSome(g, len(matches))
-	if column == nil || column.Keyed() {
+	if column == nil || column.Keyed() || (c.split != nil && !c.split.begin(g, matches)) {
 		showEach(c, g, matches)
 		return
 	}
 
 	c.byCode = countCodes(c.byCode, column, matches)
-	if c.byCode[archive.Unread] > 0 {
-		codes := column.Codes()
-		var unread []int32
-		for _, i := range matches {
-			if codes[i] == archive.Unread {
-				unread = append(unread, i)
-			}
-		}
-		showEach(c, g, unread)
+	c.addCodes(column)
+	if c.split != nil {
+		c.split.addCodes(g, matches, column.Codes(), c.barOf)
 	}
 
-	c.addCodes(column)
+	if c.byCode[archive.Unread] > 0 {
+		codes := column.Codes()
+		showEach(c, g, slices.DeleteFunc(slices.Clone(matches), func(i int32) bool { return codes[i] != archive.Unread }))
+	}
+}
+
+// addAtOnce adds n matches without a column, if the index has the times of the segment, or if it lies within one bar.
+func (c *timelineCounter) addAtOnce(g archive.Segment, n int) bool {
+	if c.readsFailures() {
+		return n == g.Len() && c.line.addSummary(c.index.section(g, sectionTime), c.axis)
+	}
+
+	oldest, newest := g.Received()
+	if c.split != nil || c.axis.Bars == 0 || c.axis.bar(oldest) != c.axis.bar(newest) {
+		return false
+	}
+	c.line.addInstants(&storedInstants{count: uint64(n), first: oldest, last: newest}, c.axis) // #nosec G115 -- a length
+	return true
 }
 
 // addCodes adds the seconds that byCode has counted. It works on integers, since nearly every match may have its own.
-func (c *secondsCounter) addCodes(column *archive.Column) {
-	if len(c.line.Bars) == 0 {
-		c.line.Bars = make([]uint64, c.axis.Bars)
-	}
+func (c *timelineCounter) addCodes(column *archive.Column) {
 	start, width := c.axis.Start.Unix(), int64(c.axis.Width/time.Second)
 
 	var count uint64
 	first, last := int64(math.MaxInt64), int64(math.MinInt64)
-	for code := archive.FirstValue; int(code) < len(c.byCode); code++ {
-		n := uint64(c.byCode[code])
-		if n == 0 {
+	c.barOf = c.barOf[:0]
+	for code, n := range c.byCode {
+		c.barOf = append(c.barOf, -1)
+		if n == 0 || code < int(archive.FirstValue) {
 			continue
 		}
-		second := secondOf(column.Value(code)).Unix()
-		count += n
+
+		second := secondOf(column.Value(uint16(code))).Unix() // #nosec G115 -- a code
+		count += uint64(n)
 		first, last = min(first, second), max(last, second)
 		if since := second - start; width > 0 && since >= 0 && since/width < int64(c.axis.Bars) {
-			c.line.Bars[since/width] += n
+			c.barOf[code] = int(since / width)
+			c.line.Bars[since/width] += uint64(n)
 		}
 	}
 	c.line.Add(Timeline{Count: count, First: time.Unix(first, 0), Last: time.Unix(last, 0)})
-}
-
-// Timeline counts the matches by the time in an operand, which is a timestamp or an integer in the dialect's
-// unit. It leaves out messages without one; matched counts them too. A nil clock is $time.
-func (p Parts) Timeline(
-	ctx context.Context, clock *Operand, axis Axis,
-) (all Timeline, matched uint64, explain Explain, err error) {
-	for i := 0; i < len(p) && err == nil; i++ {
-		var one Timeline
-		var n uint64
-		var scan Explain
-		switch {
-		case clock == nil || clock.text == "$time":
-			one, scan, err = p[i].Filter.Timeline(ctx, p[i].Snapshot, p[i].Request, axis)
-			n = one.Count
-		case clock.text == "$received" && p[i].Request.countsSeconds(axis):
-			one, scan, err = p[i].Filter.receivedTimeline(ctx, p[i].Snapshot, p[i].Request, axis)
-			n = one.Count
-		default:
-			one, n, scan, err = p[i].timeline(ctx, clock, axis)
-		}
-		all.Add(one)
-		explain.Add(scan)
-		matched += n
-	}
-	return all, matched, explain, err
-}
-
-func (p *Part) timeline(
-	ctx context.Context, clock *Operand, axis Axis,
-) (all Timeline, matched uint64, explain Explain, err error) {
-	var workers []*valueCollector
-	var lines []*Timeline
-	explain, err = p.Filter.scan(ctx, p.Snapshot, p.Request, func(columns archive.Columns) collector {
-		line := new(Timeline)
-		c := newValueCollector(p, clock, columns, func(_ *Scratch, d *datum, times uint64) {
-			if at, ok := d.time(cmp.Or(p.Request.Dialect, orLenient(p.Request.ArchiveDialect))); ok {
-				line.addInstants(&storedInstants{count: times, first: at, last: at}, axis)
-			}
-		})
-		workers, lines = append(workers, c), append(lines, line)
-		return c
-	})
-	for i, c := range workers {
-		all.Add(*lines[i])
-		matched += c.matched
-		explain.Unreadable += c.unreadable
-	}
-	return all, matched, explain, err
 }
 
 // clockReader reads the time in an operand from one message after the other.
@@ -281,13 +306,9 @@ func (r *PageRequest) visitEach(visit func(*Scratch), whole func(archive.Segment
 func (c *eachMessage) shape(uint16, uint64) bool { return false }
 
 func (c *eachMessage) segment(g archive.Segment, matches []int32) {
-	if !c.addWhole(g, matches) {
+	if c.whole == nil || len(matches) < g.Len() || c.request.omitsSome(g) || !c.whole(g) {
 		showEach(c, g, matches)
 	}
-}
-
-func (c *eachMessage) addWhole(g archive.Segment, matches []int32) bool {
-	return c.whole != nil && len(matches) == g.Len() && !c.request.omitsSome(g) && c.whole(g)
 }
 
 func (c *eachMessage) message(m archive.Message) {

@@ -2,6 +2,7 @@ package query
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -68,11 +69,12 @@ func TestFacetIsBounded(t *testing.T) {
 
 func TestHistogram(t *testing.T) {
 	s := numbered(300) // one a second
-	h, err := Parts{{compile(t, "n"), s, PageRequest{}}}.Histogram(t.Context(), 61, operand(t, "mod3"), 2)
+	axis := Axis{testTime.Truncate(5 * time.Second), 5 * time.Second, 61}
+	h, err := Parts{{compile(t, "n"), s, PageRequest{}}}.Histogram(t.Context(), axis, operand(t, "mod3"), 2)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if h.Width != 5*time.Second || h.Matched != 300 || len(h.Counts) > 61 || len(h.Series) != 2 ||
+	if h.Width != 5*time.Second || h.Matched != 300 || len(h.Counts) != 61 || len(h.Series) != 2 ||
 		!h.Start.Equal(testTime.Truncate(5*time.Second)) {
 		t.Fatalf("%v × %d from %v, %d matched, %d series", h.Width, len(h.Counts), h.Start, h.Matched, len(h.Series))
 	}
@@ -92,11 +94,11 @@ func TestHistogram(t *testing.T) {
 	h, err = Parts{{compile(t, ""), s, PageRequest{
 		From: from,
 		To:   from.Add(10 * time.Second),
-	}}}.Histogram(t.Context(), 120, nil, 0)
-	if err != nil || h.Width != time.Second || h.Matched != 10 || h.Series != nil {
+	}}}.Histogram(t.Context(), axis, nil, 0)
+	if err != nil || !slices.Equal(h.Counts[19:23], []uint64{0, 5, 5, 0}) || h.Matched != 10 || h.Series != nil {
 		t.Errorf("%+v, %v", h, err)
 	}
-	h, err = Parts{{compile(t, ""), archived(archive.Config{}), PageRequest{}}}.Histogram(t.Context(), 120, nil, 0)
+	h, err = Parts{{compile(t, ""), archived(archive.Config{}), PageRequest{}}}.Histogram(t.Context(), Axis{}, nil, 0)
 	if err != nil || h.Matched != 0 || len(h.Counts) != 0 {
 		t.Errorf("%+v, %v", h, err)
 	}

@@ -147,3 +147,20 @@ func (d *indexedDrawer) fill(a *archive.Archive) {
 func newIndexedDrawer(lost func(uint64, string) bool) *indexedDrawer {
 	return &indexedDrawer{drawer: newDrawer(false), sections: map[uint64]map[string][]byte{}, ends: map[uint64][]int{}, lost: lost}
 }
+
+// axisOver returns bars of a round width that cover the times at which the messages of s were received.
+func axisOver(s archive.Snapshot, bars int) Axis {
+	var from, to time.Time
+	for t := range new(PageRequest).stretches(s) {
+		oldest, newest := t.segment.Received()
+		if from.IsZero() || oldest.Before(from) {
+			from = oldest
+		}
+		if newest.After(to) {
+			to = newest
+		}
+	}
+
+	width := BarWidth(to.Sub(from)+1, bars)
+	return Axis{from.Truncate(width), width, bars}
+}

@@ -174,7 +174,7 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 	t.Helper()
 	describe := func(l Timeline) string { return fmt.Sprint(l.Count, l.First.UnixNano(), l.Last.UnixNano(), l.Bars) }
 	answer := func(r PageRequest) map[any]string {
-		all, _, errTimeline := q.Timeline(t.Context(), s, r, axis)
+		all, _, _, errTimeline := Parts{{q, s, r}}.Timeline(t.Context(), nil, axis)
 		causes, errCauses := Parts{{q, s, r}}.Causes(t.Context(), nil, axis, 0)
 		r.Limit = 100 // more than the index has of a segment
 		sorted, _, errSorted := q.Sorted(t.Context(), s, r, Order{{operand(t, "$size"), true}, {operand(t, "$routing_key"), false}}, nil, 0)
@@ -184,10 +184,13 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 			got[cause] = fmt.Sprint(describe(g.Timeline), g.Example, g.Publishers, g.Text)
 		}
 
-		inSeconds := r
-		inSeconds.WholeSeconds = true
-		rounded, _, errRounded := q.Timeline(t.Context(), s, inSeconds, axis)
-		got["in seconds"] = fmt.Sprint(describe(rounded), rounded.NoTime, errRounded)
+		got["no time"] = fmt.Sprint(all.NoTime)
+
+		// Columns and summaries answer only on an axis in whole seconds.
+		inSeconds := Axis{axis.Start.Truncate(time.Second), axis.Width.Truncate(time.Second), axis.Bars}
+		rounded, _, _, errRounded := Parts{{q, s, r}}.Timeline(t.Context(), nil, inSeconds)
+		received, _, _, errReceived := Parts{{q, s, r}}.Timeline(t.Context(), operand(t, "$received"), Axis{})
+		got["in seconds"] = fmt.Sprint(describe(rounded), rounded.NoTime.Count, describe(received), errRounded, errReceived)
 
 		limiting := r
 		limiting.Limits = &Limits{[]*Operand{operand(t, "$failure.type")}}

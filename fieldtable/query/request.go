@@ -26,8 +26,6 @@ type PageRequest struct {
 	ArchiveDialect *fieldtable.Dialect
 	// OmitNoTime keeps the messages that have no time out of bars, and of first and last times. They still match.
 	OmitNoTime bool
-	// WholeSeconds rounds the first and the last time of a Timeline by $time or $received down. A column then answers it.
-	WholeSeconds bool
 	// Limits, unless it is nil, makes a count tell how many messages it lacks because of the limits on bodies.
 	Limits *Limits
 

@@ -157,7 +157,7 @@ func TestPanelsFetchNoSegment(t *testing.T) {
 	} {
 		q := compile(t, filter)
 		names, err1 := q.Names(t.Context(), s, PageRequest{})
-		bars, err2 := Parts{{q, s, PageRequest{}}}.Histogram(t.Context(), 120, nil, 0)
+		bars, err2 := Parts{{q, s, PageRequest{}}}.Histogram(t.Context(), axisOver(s, 120), nil, 0)
 		kinds, err3 := Parts{{q, s, PageRequest{}}}.Kinds(t.Context(), nil, nil, Axis{testTime, time.Hour, 10})
 		if err := errors.Join(err1, err2, err3); err != nil || names.Matched != want.matched ||
 			names.Damaged != want.damaged || bars.Matched != want.matched || kinds.Matched != want.matched {

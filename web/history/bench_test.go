@@ -133,8 +133,12 @@ func askHistory(b *testing.B, dir, id string, f figures) {
 		n, err := q.Count(ctx, snap, r)
 		return n.Matched, err
 	}
+	oldest, _ := snap.Segment(0).Received()
+	last, _ := snap.Get(snap.Last())
+	width := query.BarWidth(last.Received().Sub(oldest)+1, 120)
+	axis := query.Axis{Start: oldest.Truncate(width), Width: width, Bars: 120}
 	panels := func(q *query.Filter) (uint64, error) { // what stands around the rows of a page
-		h, err := query.Parts{{Filter: q, Snapshot: snap, Request: r}}.Histogram(ctx, 120, nil, 0)
+		h, err := query.Parts{{Filter: q, Snapshot: snap, Request: r}}.Histogram(ctx, axis, nil, 0)
 		n, other := q.Names(ctx, snap, r)
 		return min(h.Matched, n.Matched), errors.Join(err, other)
 	}

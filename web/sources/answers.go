@@ -41,8 +41,7 @@ func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (quer
 			h, err = v.over(ctx, q.Filter, r, q.Clock)
 		case ok:
 			// Unlike the page, this shows nothing around the range, so that the bars add up to the count.
-			r.From, r.To = axis.from, axis.to
-			h, err = v.histogram(ctx, q.FilterWithRange(), r, axis.bars, nil)
+			h, err = v.histogram(ctx, q.FilterWithRange(), r, axis, nil)
 		}
 		return h.Explain, err
 	})

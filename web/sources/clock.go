@@ -13,7 +13,6 @@ func (v View) Time() time.Time { return v.set.Now() }
 
 // over is the histogram of the matches by a time that the messages record. The first scan finds the axis.
 func (v View) over(ctx context.Context, f *query.Filter, r scanRequest, clock *query.Operand) (query.Histogram, error) {
-	r.WholeSeconds = true // as the bars are
 	parts := v.parts(f, r)
 	counted, matched, explain, err := parts.Timeline(ctx, clock, query.Axis{})
 	h := query.Histogram{Matched: matched, NoTime: counted.NoTime, Explain: explain}
@@ -41,9 +40,7 @@ func axisOver(span query.Timeline, bars int) query.Axis {
 func (v View) span(ctx context.Context, q Query, clock *query.Operand, limit time.Duration) query.Timeline {
 	ctx, cancel := context.WithTimeout(ctx, limit/3)
 	defer cancel()
-	r := q.whole()
-	r.WholeSeconds = true // as the bars are
-	span, _, _, _ := v.parts(q.Filter, r).Timeline(ctx, clock, query.Axis{})
+	span, _, _, _ := v.parts(q.Filter, q.whole()).Timeline(ctx, clock, query.Axis{})
 	return span
 }
 
@@ -67,7 +64,6 @@ func (v View) SpanOn(ctx context.Context, q Query, limit time.Duration) (first, 
 	}
 	defer end()
 	all := (&Query{Dialect: q.Dialect}).whole()
-	all.WholeSeconds = true
 	span, _, _, _ := v.parts(timed, all).Timeline(ctx, q.Clock, query.Axis{})
 	return span.First, span.Last
 }

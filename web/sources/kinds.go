@@ -46,7 +46,7 @@ func (v View) KindsOf(ctx context.Context, of Query, against *Query, limit time.
 	}
 	defer end()
 	received, _ := v.axis(scanRequest{})
-	axis := query.Axis{Start: received.from, Width: received.to.Sub(received.from) / kindBars, Bars: kindBars}
+	axis := query.Axis{Start: received.Start, Width: received.End().Sub(received.Start) / kindBars, Bars: kindBars}
 	if of.Clock != nil {
 		axis = axisOver(v.span(ctx, Query{Dialect: of.Dialect, OmitNoTime: of.OmitNoTime}, of.Clock, limit), kindBars)
 	}

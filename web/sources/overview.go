@@ -3,6 +3,7 @@ package sources
 import (
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -35,19 +36,14 @@ func (s *Set) Overview() []Line {
 	v := s.View()
 	lines := make([]Line, len(v.members))
 	now := s.Now()
+	const width = sparkTime / sparkBars
+	axis := query.Axis{Start: now.Add(-sparkTime).Truncate(width), Width: width, Bars: sparkBars}
 	for i, m := range v.members {
 		snap := v.snaps[i]
 		damaged := v.alone(i).AllNames().Damaged
 		l := Line{Name: m.Name, Status: v.status(i), OfQueue: m.OfQueue, Damaged: damaged, Layouts: -1}
 		l.Arrivals = make([]uint64, sparkBars)
-		const width = sparkTime / sparkBars
-		from := now.Add(-sparkTime).Truncate(width)
-		h := snap.Histogram(from, from.Add(sparkTime), sparkBars)
-		for j, n := range h.Counts {
-			if at := int(h.From.Add(time.Duration(j)*h.Step).Sub(from) / width); n > 0 && at >= 0 && at < sparkBars {
-				l.Arrivals[at] += n
-			}
-		}
+		addArrivals(l.Arrivals, axis, snap.Histogram(axis.Start, axis.End(), axis.Bars))
 		if n, ok := snap.NewShapes(now.Add(-LayoutsSince)); ok {
 			l.Layouts = n
 		}

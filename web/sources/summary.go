@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/budget"
@@ -68,8 +69,7 @@ func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit 
 		}
 		sum.Histogram, sum.Filtered = h, filtered
 	case ok && (filtered || split != nil || omits):
-		scan.From, scan.To = axis.from, axis.to
-		h, err := v.histogram(ctx, f, scan, axis.bars, split)
+		h, err := v.histogram(ctx, f, scan, axis, split)
 		if ended(err) {
 			return sum, err
 		}
@@ -81,7 +81,6 @@ func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit 
 		sum.Histogram = v.arrivals(axis, ok)
 	}
 	if filtered || ranged {
-		scan.From, scan.To = r.From, r.To
 		names, err := v.matchedNames(ctx, f, scan)
 		if ended(err) {
 			return sum, err
@@ -111,11 +110,12 @@ func (v View) facet(ctx context.Context, f *query.Filter, r scanRequest, split *
 	return v.parts(f, r).Facet(ctx, split, most)
 }
 
-// histogram is so many bars of all sources over the time of r.
+// histogram counts in all sources over the time of an axis, whatever the range of r.
 func (v View) histogram(
-	ctx context.Context, f *query.Filter, r scanRequest, bars int, split *query.Operand,
+	ctx context.Context, f *query.Filter, r scanRequest, axis query.Axis, split *query.Operand,
 ) (query.Histogram, error) {
-	return v.parts(f, r).Histogram(ctx, bars+2, split, mostOfTheBars)
+	r.From, r.To = axis.Start, axis.End()
+	return v.parts(f, r).Histogram(ctx, axis, split, mostOfTheBars)
 }
 
 // Locate counts the headers and properties in which the matches of q have a text. The result is empty if
@@ -147,10 +147,10 @@ func (v View) Whole(found Page) (sum Summary, ok bool) {
 	if !ok || !found.Complete {
 		return Summary{}, false
 	}
-	h := query.Histogram{Start: axis.from, Width: axis.step, Counts: make([]uint64, axis.bars), Complete: true}
+	h := query.Histogram{Start: axis.Start, Width: axis.Width, Counts: make([]uint64, axis.Bars), Complete: true}
 	for _, m := range found.Messages {
-		if i := int(m.Received().Sub(axis.from) / axis.step); i >= 0 && i < axis.bars {
-			h.Counts[i]++
+		if bar, ok := axis.BarAt(m.Received()); ok {
+			h.Counts[bar]++
 		}
 	}
 	total := &query.Count{Matched: found.Matched, Complete: true, Explain: found.Explain}
@@ -164,44 +164,35 @@ func (v View) Traffic(q Query) query.Histogram {
 	return v.arrivals(axis, ok && !v.omits(&q))
 }
 
-func (v View) arrivals(a axis, ok bool) query.Histogram {
+func (v View) arrivals(a query.Axis, ok bool) query.Histogram {
 	if !ok {
 		return query.Histogram{Complete: true}
 	}
 	sum := query.Histogram{Complete: true}
 	for i, snap := range v.snaps {
-		h := snap.Histogram(a.from, a.to, a.bars)
-		if i == 0 {
-			sum.Start, sum.Width, sum.Counts = h.From, h.Step, h.Counts
-			continue
-		}
-		if h.From.Equal(sum.Start) && h.Step == sum.Width && len(h.Counts) == len(sum.Counts) {
-			for j, n := range h.Counts {
-				sum.Counts[j] += n
-			}
-			continue
-		}
 		// Sources count by the second or by the minute, whichever they still can.
-		for j, n := range h.Counts {
-			at := h.From.Add(time.Duration(j) * h.Step).Sub(sum.Start)
-			if bar := int(at / sum.Width); n > 0 && at >= 0 && bar < len(sum.Counts) {
-				sum.Counts[bar] += n
-			}
+		h := snap.Histogram(a.Start, a.End(), a.Bars)
+		if i == 0 {
+			sum.Start, sum.Width = h.From, h.Step
+			sum.Counts = make([]uint64, len(h.Counts))
 		}
+		addArrivals(sum.Counts, query.Axis{Start: sum.Start, Width: sum.Width, Bars: len(sum.Counts)}, h)
 	}
 	return sum
 }
 
-// axis is the time that a histogram covers, in so many bars of one step each.
-type axis struct {
-	from, to time.Time
-	step     time.Duration
-	bars     int
+// addArrivals adds each bar of h to the bar of an axis in which it begins.
+func addArrivals(counts []uint64, axis query.Axis, h archive.Histogram) {
+	for i, n := range h.Counts {
+		if bar, ok := axis.BarAt(h.From.Add(time.Duration(i) * h.Step)); ok {
+			counts[bar] += n
+		}
+	}
 }
 
 // axis covers the time range asked for or everything kept. A short range is seen among what
 // surrounds it. ok is false where nothing is kept.
-func (v View) axis(r scanRequest) (_ axis, ok bool) {
+func (v View) axis(r scanRequest) (_ query.Axis, ok bool) {
 	var oldest, newest time.Time
 	replayed := true
 	for i, snap := range v.snaps {
@@ -219,7 +210,7 @@ func (v View) axis(r scanRequest) (_ axis, ok bool) {
 		replayed = replayed && v.members[i].Status().State == source.Replayed
 	}
 	if oldest.IsZero() {
-		return axis{}, false
+		return query.Axis{}, false
 	}
 	now := v.set.Now()
 	// What was captured long ago would be a line at the edge of the time since.
@@ -237,20 +228,20 @@ func (v View) axis(r scanRequest) (_ axis, ok bool) {
 	if !from.Before(to) {
 		from = to.Add(-time.Second)
 	}
-	a := axis{step: query.BarWidth(to.Sub(from), bars)}
+	a := query.Axis{Width: query.BarWidth(to.Sub(from), bars)}
 	// A range that was asked for stands in the middle of a longer axis.
-	if spare := bars*a.step - to.Sub(from); to.Before(now) && spare > 0 {
+	if spare := bars*a.Width - to.Sub(from); to.Before(now) && spare > 0 {
 		to = to.Add(spare / 2)
 		if to.After(now) {
 			to = now
 		}
 	}
-	a.to = to.Truncate(a.step)
-	if a.to.Before(to) {
-		a.to = a.to.Add(a.step)
+	end := to.Truncate(a.Width)
+	if end.Before(to) {
+		end = end.Add(a.Width)
 	}
 	// Time before the first message takes no room.
-	a.bars = min(max(int((a.to.Sub(oldest)+a.step-1)/a.step), leastBars), bars)
-	a.from = a.to.Add(-time.Duration(a.bars) * a.step)
+	a.Bars = min(max(int((end.Sub(oldest)+a.Width-1)/a.Width), leastBars), bars)
+	a.Start = end.Add(-time.Duration(a.Bars) * a.Width)
 	return a, true
 }
