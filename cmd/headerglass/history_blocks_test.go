@@ -2,15 +2,18 @@ package main
 
 import (
 	"errors"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -139,6 +142,52 @@ func (h *countedHistory) askEverydayQuestions(t *testing.T, status source.Status
 	}
 }
 
+// blocksOfQuery asks as the command query does once it has opened a history.
+func (h *countedHistory) blocksOfQuery(t *testing.T, flags string) int64 {
+	var command queryCmd
+	parser, err := newParser(&command, nil)
+	noError(t, err)
+	_, err = parser.Parse(strings.Fields(flags))
+	noError(t, err)
+	question, _, err := command.question(stdio{err: io.Discard})
+	noError(t, err)
+	set, err := sources.NewPrivate([]sources.Source{{Archive: h.archive}}, 0)
+	noError(t, err)
+
+	a := answer.Answer{Question: question}
+	defer a.Close()
+	before := h.blocks.Load()
+	noError(t, a.Add(t.Context(), set.View()))
+	if a.Matched == 0 {
+		t.Errorf("query %s matches nothing, so its count of blocks proves nothing", flags)
+	}
+	return h.blocks.Load() - before
+}
+
+func (h *countedHistory) askInTerminal(t *testing.T) {
+	// A range reads the messages in the second of its limit, and its hints take a sample.
+	const ofRange = 70
+	pass := h.blocksOfQuery(t, "--count -q search('orders')")
+	if pass < 3*ofRange {
+		t.Errorf("a question about bodies decompresses only %d blocks, so the counts below prove nothing", pass)
+	}
+
+	for _, c := range []struct {
+		flags string
+		most  int64
+	}{
+		{"--count", 0},
+		{"--count --from 1h", ofRange},
+		{"--count --to 1h -q tenant=acme", ofRange},
+		{"--top tenant --from 1h", ofRange},
+		{"--failures", 5 * pass / 2}, // for the explanations
+	} {
+		if got := h.blocksOfQuery(t, c.flags); got > c.most {
+			t.Errorf("query %s decompresses %d blocks of messages, want at most %d", c.flags, got, c.most)
+		}
+	}
+}
+
 func TestEverydayQuestionsReadNoMessageOfAHistory(t *testing.T) {
 	testtier.Exhaustive(t)
 	t.Parallel()
@@ -153,4 +202,9 @@ func TestEverydayQuestionsReadNoMessageOfAHistory(t *testing.T) {
 	replayed.LoadNoTime(replayed.archive, slog.Default())
 	replayed.askEverydayQuestions(t, source.Status{Mode: source.Replay, State: source.Replayed})
 	noError(t, replayed.Close())
+
+	queried := openCounted(t, dir)
+	queried.LoadNoTime(queried.archive, slog.Default())
+	queried.askInTerminal(t)
+	noError(t, queried.Close())
 }
