@@ -63,8 +63,8 @@ func TestExplanationsLimitTheirPassesOverAHistory(t *testing.T) {
 		{"/api/failures", http.StatusOK, 5 * pass / 2},
 		{"/api/failures", http.StatusOK, 0},
 		{"/failures?longer=1", http.StatusOK, 5*pass/2 + ofPage},
-		// One pass finds the originals. The index knows that no healthy message has the routing key.
-		{"/healthy?cause=" + cause, http.StatusNotFound, pass + ofPage},
+		// One pass finds the originals. The other does not end early, since no healthy message of the demo took the route.
+		{"/healthy?cause=" + cause, http.StatusNotFound, 2*pass + ofPage},
 	} {
 		got := blocksOf(c.path, c.status)
 		if got > c.most {

@@ -1,7 +1,6 @@
 package contrast
 
 import (
-	"maps"
 	"slices"
 	"strings"
 )
@@ -36,11 +35,6 @@ func (r *Routes) Add(exchange, key string) {
 	if len(r.exchangesOf) <= mostRoutes && len(known) <= mostRoutes && !slices.Contains(known, exchange) {
 		r.exchangesOf[strings.Clone(key)] = append(known, strings.Clone(exchange))
 	}
-}
-
-// Keys returns the routing keys, sorted. If they are ids, it has only some of them.
-func (r *Routes) Keys() (keys []string, areIDs bool) {
-	return slices.Sorted(maps.Keys(r.exchangesOf)), len(r.exchangesOf) > mostRoutes
 }
 
 // Has reports whether a message probably went to the same queue. Keys that are empty or ids leave it to the exchange.

@@ -25,23 +25,6 @@ type Origin struct {
 	Compared []string
 }
 
-// narrowedTo leaves out the routing keys that wentTo would refuse. An index answers that, so the unrelated traffic in a
-// history is not read.
-func (b *Baseline) narrowedTo(a *approach) query.Parts {
-	keys, areIDs := a.Keys()
-	text := "$routing_key IS NULL"
-	for _, key := range append(keys, "") {
-		text += " OR " + query.KindValue{Text: key, Set: true}.Filter("$routing_key")
-	}
-
-	part := b.Part
-	if filter, err := query.Compile(text); err == nil && !areIDs && b.Copies == "" { // long keys make it too long
-		part.Filter = filter
-		part.Request.IncludeDamaged = true
-	}
-	return query.Parts{part}
-}
-
 // originals recognizes the messages that became dead letters: a stream or a copy has them too, looking healthy.
 // It has one bit for many fingerprints, so a few healthy messages are taken for originals, which does a sample no harm.
 type originals [originalWords]atomic.Uint32
@@ -130,7 +113,7 @@ func ClosestHealthy(ctx context.Context, in Input, distance func(*query.Inspecti
 		// A scan begins with the newest messages. With their age as the priority, the older ones are soon not read at all.
 		age := func(seq uint64) float64 { return float64(b.Snapshot.Last()-seq) / float64(b.Snapshot.Last()) }
 		wanted := func(s *query.Synopsis) bool { return !s.Failed && sample.takes(age(s.Seq)) }
-		err = b.narrowedTo(seen.approachOf[0]).Inspect(ctx, nil, nil, wanted, forAllWorkers(func(i *query.Inspection) {
+		err = query.Parts{b.Part}.Inspect(ctx, nil, nil, wanted, forAllWorkers(func(i *query.Inspection) {
 			if seen.wentTo(&in, 0, b.Copies, i) && !seen.originals.has(i) {
 				sample.add(sampledRow{Row: contrast.Row{Seq: i.Seq}, priority: age(i.Seq), source: n, distance: distance(i)})
 			}
