@@ -198,7 +198,7 @@ func (c *timelineCounter) segment(g archive.Segment, matches []int32) {
 	}
 
 	column := c.seconds.ofSome(g, len(matches))
-	if column == nil || column.Keyed() || (c.split != nil && !c.split.begin(g, matches)) {
+	if column == nil || column.Keyed() || (c.split != nil && !c.split.begin(g, matches, column)) {
 		showEach(c, g, matches)
 		return
 	}

@@ -155,8 +155,9 @@ func (c *seriesCounter) addMessage(m *archive.Message, bar int) {
 }
 
 // begin reports whether addCodes can count the matches of a segment.
-func (c *seriesCounter) begin(g archive.Segment, matches []int32) bool {
-	if c.reader == nil {
+func (c *seriesCounter) begin(g archive.Segment, matches []int32, seconds *archive.Column) bool {
+	// A time of receipt is Unread only if the shelf has lost all codes. The column may still have their counts.
+	if c.reader == nil || seconds.Codes()[matches[0]] == archive.Unread {
 		return false
 	}
 	if c.column = c.reader.of(g); c.column == nil || c.column.Keyed() {
