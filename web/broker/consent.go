@@ -153,7 +153,7 @@ func (s *session) checkConsent(ctx context.Context, early *management.Stats) *Er
 	}
 
 	inUse := use.Sign != "" && !use.UnlessFailed
-	delays := s.facts.Queue.FreeRequeue && s.facts.Queue.DelaysRequeue && !slices.Contains(c.cfg.Accept, source.RiskDelayedRetry)
+	delays := s.facts.Queue.CanDelay() && s.facts.Queue.DelaysRequeue && !slices.Contains(c.cfg.Accept, source.RiskDelayedRetry)
 	if s.attempt.waiting == 0 { // there is nothing to ask, but a subscription could take an arrival
 		s.leavesAlone = inUse || delays
 	} else if inUse || delays {

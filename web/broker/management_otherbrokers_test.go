@@ -14,7 +14,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
-// The answers in this file are model-written, from the source of LavinMQ 2.9.
+// The answers in this file are model-written, from the source of LavinMQ 2.9 and 2.13.
 
 func TestFactsOfOtherBrokersAreNotRabbitMQs(t *testing.T) {
 	for _, c := range []struct {
@@ -36,6 +36,59 @@ func TestFactsOfOtherBrokersAreNotRabbitMQs(t *testing.T) {
 		named := slices.ContainsFunc(got.Findings, func(f source.Finding) bool { return strings.Contains(f.Text, "delivery limit") })
 		if got.Verdict != c.want || named != (c.want != source.Proceed) {
 			t.Errorf("%s, %s: got %+v, want %s", c.product, c.queue, got, c.want)
+		}
+	}
+}
+
+func TestLavinMQsDelayedRetryNeedsConsent(t *testing.T) {
+	const retries = `{"auto_delete":false,"effective_policy_definition":{},"arguments":{"x-delayed-retry-min":500}}`
+	const onlyTuned = `{"auto_delete":false,"effective_policy_definition":{"delayed-retry-min":500}}`
+	for _, c := range []struct {
+		product, queue string
+		accepted       []source.Risk
+		refused        bool
+	}{
+		{source.LavinMQ, retries, nil, true},
+		{source.LavinMQ, retries, []source.Risk{source.RiskDelayedRetry}, false},
+		{source.LavinMQ, onlyTuned, nil, false},
+		{source.RabbitMQ, retries, nil, false},
+	} {
+		var m management.Facts
+		must(t, json.Unmarshal([]byte(c.queue), &m.Queue))
+		b := source.Broker{Product: c.product, Version: "2.11.0"}
+		f := preflight.Facts{Mode: source.Peek, Name: "q", Queue: m.QueueFacts(b), DelayNeedsConsent: true}
+		f.Queue.Complete(b)
+
+		got := preflight.Decide(&f, c.accepted, Remedies{}.forRisk)
+		if (got.Verdict == source.Refuse) != c.refused || strings.Contains(got.Refusal, "delayed retry") != c.refused {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}
+
+func TestAListThatLavinMQHasCutIsAnError(t *testing.T) {
+	for _, c := range []struct {
+		version string
+		listed  int
+		isCut   bool
+	}{{"lavinmq_version", 10_000, true}, {"lavinmq_version", 9_999, false}, {"rabbitmq_version", 10_000, false}} {
+		api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var answer any = make([]struct{}, c.listed)
+			if r.URL.Path == "/api/overview" {
+				answer = map[string]string{c.version: "2.11.0"}
+			}
+			_ = json.NewEncoder(w).Encode(answer)
+		}))
+		t.Cleanup(api.Close)
+		d, err := newDialer(Config{URL: "amqp://127.0.0.1"})
+		must(t, err)
+		m, err := management.New(api.URL, d, api.Client())
+		must(t, err)
+
+		var bindings []struct{}
+		err = m.Get(t.Context(), nil, &bindings, "the bindings", "bindings", "shop")
+		if strings.Contains(fmt.Sprint(err), "only the first 10,000 bindings") != c.isCut || (err != nil) != c.isCut {
+			t.Errorf("%+v: got %v", c, err)
 		}
 	}
 }

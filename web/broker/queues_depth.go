@@ -220,7 +220,7 @@ func (l *Lister) listHolders(ctx context.Context, vhost string) deadletters.Hold
 		Tag   string `json:"consumer_tag"`
 		Queue struct{ Name string }
 	}
-	if l.api().Get(ctx, url.Values{"columns": {"consumer_tag,queue.name"}}, &consumers, "the consumers", "consumers", vhost) != nil {
+	if l.api().Get(ctx, url.Values{"columns": {"consumer_tag,queue"}}, &consumers, "the consumers", "consumers", vhost) != nil {
 		return nil
 	}
 

@@ -447,7 +447,7 @@ func (t *tracker) facts(f preflight.Queue) {
 	t.s.QueueType, t.s.Policy = f.Type, f.Policy
 	t.s.DeliveryLimit = uint64(max(f.DeliveryLimit, 0))
 	t.readCounts = f.Counts() && !f.FreeRequeue
-	t.s.DelayedRetry = t.s.Mode == source.Peek && f.FreeRequeue && f.DelayedRetry == yes
+	t.s.DelayedRetry = t.s.Mode == source.Peek && f.CanDelay() && f.DelayedRetry == yes
 }
 
 func (t *tracker) managementFailed(err error) {

@@ -11,9 +11,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"reflect"
 	"strings"
 	"sync/atomic"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
@@ -85,7 +87,17 @@ func (m *Client) Get(ctx context.Context, query url.Values, answer any, missing 
 	if err != nil && resp.status < http.StatusInternalServerError && m.pathWasDecoded(ctx, resp, parts) {
 		return m.proxyError()
 	}
+	if err == nil && m.isCut(ctx, answer) {
+		return fmt.Errorf("LavinMQ's management API lists only the first 10,000 %s", parts[0])
+	}
 	return err
+}
+
+// isCut reports whether an answer is a list that LavinMQ has ended at its limit, which it does not say.
+func (m *Client) isCut(ctx context.Context, answer any) bool {
+	const mostListed = 10_000
+	list := reflect.Indirect(reflect.ValueOf(answer))
+	return list.Kind() == reflect.Slice && list.Len() == mostListed && m.Version(ctx).Product == source.LavinMQ
 }
 
 func (m *Client) decode(resp response, answer any, missing string) error {

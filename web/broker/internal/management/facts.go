@@ -106,6 +106,10 @@ func (m Facts) QueueFacts(b source.Broker) preflight.Queue {
 		return anyPolicy(possible, func(p policy.Effective) bool { return applies(q.word("delayed-retry-type", p)) })
 	}
 	f.DelayedRetry, f.DelaysRequeue = retries(preflight.DelaysRetries), retries(preflight.DelaysRequeue) == routing.Yes
+	if b.Product == source.LavinMQ && q.Arguments["x-delayed-retry-min"] != nil { // a policy can only tune it
+		f.HasRetryQueue = true
+		f.DelayedRetry, f.DelaysRequeue = routing.Yes, true
+	}
 	f.Federated = anyPolicy(possible, func(p policy.Effective) bool {
 		return q.Type != "stream" && slices.ContainsFunc(
 			[]string{"federation-upstream", "federation-upstream-set", "federation-upstream-pattern"},

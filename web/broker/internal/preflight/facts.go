@@ -22,8 +22,10 @@ type Queue struct {
 	Delays       routing.Answer // it has a message TTL and a dead-letter exchange
 	// FreeRequeue is set if basic.nack does not count toward DeliveryLimit (RabbitMQ 4.3).
 	FreeRequeue bool
+	// HasRetryQueue is set if LavinMQ keeps nacked messages in a queue of its own until their retry is due.
+	HasRetryQueue bool
 	// DelayedRetry says that some returned messages are hidden for a while, and DelaysRequeue that those of
-	// basic.nack are. Both apply only with FreeRequeue.
+	// basic.nack are. Both apply only if CanDelay.
 	DelayedRetry  routing.Answer
 	DelaysRequeue bool
 	// DelayInferred is set if all that is known of those is that a requeued message has stayed away.
@@ -115,7 +117,7 @@ func (f *Facts) Describe() readcost.Queue {
 	}
 
 	switch {
-	case !f.Queue.FreeRequeue:
+	case !f.Queue.CanDelay():
 	case f.Queue.DelaysRequeue:
 		q.Delays = routing.Yes
 	case f.Queue.DelayedRetry == routing.Unknown:
@@ -160,6 +162,9 @@ func (f *Queue) SameKind(other Queue) bool {
 	otherLifetime := f.AutoDelete != other.AutoDelete && f.AutoDelete != routing.Unknown && other.AutoDelete != routing.Unknown
 	return !otherType && !otherLifetime
 }
+
+// CanDelay reports whether the broker has delayed retry for such a queue. Others ignore the settings.
+func (f *Queue) CanDelay() bool { return f.FreeRequeue || f.HasRetryQueue }
 
 // DelaysRetries reports whether this delayed-retry-type hides any messages.
 func DelaysRetries(retryType string) bool { return retryType == "failed" || DelaysRequeue(retryType) }

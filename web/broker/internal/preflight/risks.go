@@ -155,7 +155,7 @@ func delayQueueRisk(f *Facts) source.Finding {
 
 func delayedRetryRisk(f *Facts) source.Finding {
 	switch q := f.Queue; {
-	case !q.FreeRequeue:
+	case !q.CanDelay():
 	case q.DelayInferred && f.DelayNeedsConsent:
 		return known(source.Refuse, "Queue %q seems to use delayed retry: a message that headerglass requeued has stayed away. "+
 			"A read would hide the other waiting messages from consumers too, for the retry delay.", f.Name)
