@@ -24,19 +24,20 @@ type documented struct {
 	where, line string
 	stdin       string // what printf pipes into it
 	prints      string // the rest of the block, if stdin is set
+	exitCode    int
 }
 
 func documentedCommands(t *testing.T, paths []string) (all []documented) {
 	command := regexp.MustCompile(`(?m)^(?:\$ )?(?:printf (\w+) \| )?(?:headerglass|go run \./cmd/headerglass) (.*)\n`)
 	for _, path := range paths {
 		for _, block := range regexp.MustCompile("(?s)```.*?\n(.*?)```").FindAllStringSubmatch(read(t, path), -1) {
-			if strings.HasPrefix(block[0], "```console") && strings.Contains(path, guidePrefix) {
+			if strings.HasPrefix(block[0], "```console") {
 				continue // TestNodeGuides runs these
 			}
 			text := strings.ReplaceAll(block[1], "\\\n", "")
 			for _, m := range command.FindAllStringSubmatch(text, -1) {
 				_, prints, _ := strings.Cut(text, m[0])
-				all = append(all, documented{filepath.Base(path), m[2], m[1], prints})
+				all = append(all, documented{where: filepath.Base(path), line: m[2], stdin: m[1], prints: prints})
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -39,15 +40,18 @@ type guideReader struct {
 	end  func() // stops the explorer
 }
 
-// TestNodeGuides runs the commands of the guides, and expects each line of output that they show. With -update it
-// takes their pictures too.
+// TestNodeGuides runs the console blocks of the guides and of the reference, and expects each line of output that they
+// show. With -update it takes the guides' pictures too.
 func TestNodeGuides(t *testing.T) {
 	t.Parallel()
 	for _, program := range []string{"bash", "curl", "jq"} {
 		programs.Need(t, program)
 	}
 
-	for _, name := range guideNames() {
+	for _, name := range manual.Names() {
+		if len(guideCommands(t, name)) == 0 {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			if !*updateManual { // the pictures share the name of their virtual host
 				t.Parallel()
@@ -60,8 +64,9 @@ func TestNodeGuides(t *testing.T) {
 					r.runInShell(c)
 					continue
 				}
+				r.stopExplorer()
 				r.startExplorer(c.line)
-				if *updateManual {
+				if *updateManual && strings.HasPrefix(name, guidePrefix) {
 					takeGuidePicture(t, name, r.site)
 				}
 			}
@@ -80,7 +85,14 @@ func guideCommands(t *testing.T, name string) (all []documented) {
 	for _, block := range regexp.MustCompile("(?s)```console(\n.*?)\n```").FindAllStringSubmatch(page, -1) {
 		for _, step := range strings.Split(block[1], "\n$ ")[1:] {
 			line, prints, _ := strings.Cut(step, "\n")
-			all = append(all, documented{line: line, prints: prints})
+			if line != "echo $?" {
+				all = append(all, documented{line: line, prints: prints})
+				continue
+			}
+
+			code, err := strconv.Atoi(prints)
+			noError(t, err)
+			all[len(all)-1].exitCode = code
 		}
 	}
 	return all
@@ -199,11 +211,12 @@ func (r *guideReader) runInShell(c documented) {
 	shell.Dir = r.dir
 	shell.Env = append(os.Environ(), r.journalVariable(), "no_proxy=*", "TZ=UTC")
 	out, err := shell.CombinedOutput()
-	if err != nil {
-		r.t.Fatalf("%s: %v\n%s", c.line, err, out)
+	if shell.ProcessState.ExitCode() != c.exitCode {
+		r.t.Fatalf("%s: got %v, want exit code %d\n%s", c.line, err, c.exitCode, out)
 	}
 
-	for want := range strings.Lines(c.prints) {
+	shown := strings.ReplaceAll(c.prints, `vhost "shop"`, `vhost "…"`) // each test has its own
+	for want := range strings.Lines(shown) {
 		if !shownLine(want).Match(out) {
 			r.t.Errorf("%s\ngot:\n%s\nwant the line: %s", c.line, out, want)
 		}
