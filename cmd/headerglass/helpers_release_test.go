@@ -7,11 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -38,6 +40,8 @@ func releasesSince(t *testing.T, first string) []heldRelease {
 		{"fee19a8", 8},
 		{"84886e1", 9},
 		{"abe6269", 11},
+		{"c38b438", 11},
+		{"b2365a8", 15},
 	}
 
 	i := slices.IndexFunc(all, func(r heldRelease) bool { return r.name == first })
@@ -93,6 +97,15 @@ func storedBy(t *testing.T, release string) string {
 			noError(t, root.WriteFile(f.Name, data, 0o600))
 		}
 	}
+}
+
+// moveHistoryTo makes a release's history of the queue orders that of the test's broker. Only a start on a history's own
+// broker reads its state files.
+func moveHistoryTo(t *testing.T, dir, address, vhost string) {
+	t.Helper()
+	const name = "orders/manifest.json"
+	origin := fmt.Sprintf(`"origin": {"nodes": [%q], "vhost": %q, "queue": "orders"}`, address, vhost)
+	writeFile(t, filepath.Join(dir, name), regexp.MustCompile(`"origin": \{[^}]*\}`).ReplaceAllString(contentsOf(t, dir)[name], origin))
 }
 
 func readJSONL(t *testing.T, dir, name string) (messages []storedMessage) {

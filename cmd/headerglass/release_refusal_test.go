@@ -26,6 +26,8 @@ func TestNodeCompatRelease_RefusalIsHonored(t *testing.T) {
 		"fee19a8": releasedRefusalName("127.0.0.1:19681", "release-fee19a8"),
 		"84886e1": releasedRefusalName("127.0.0.1:20636", "release-84886e1-refusal"),
 		"abe6269": releasedRefusalName("127.0.0.1:19081", "release-abe6269-refusal"),
+		"c38b438": releasedRefusalName("127.0.0.1:14672", "release-c38b438-refusal"),
+		"b2365a8": releasedRefusalName("127.0.0.1:14672", "release-b2365a8-refusal"),
 	}
 	forReleasesSince(t, "6dc49e1", func(t *testing.T, release string) {
 		refusalIsHonored(t, read(t, filepath.Join("testdata/releases/refusals", release, names[release])))

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"html"
 	"maps"
@@ -226,11 +227,16 @@ func TestRelease_UndrainedHistoriesExpire(t *testing.T) {
 	}
 }
 
-// The release recorded a limit of 30 days for its drain, although it was given none.
+// No drain was given an age limit, but abe6269 recorded one of 30 days.
 func TestRelease_DrainedMessagesExpireOnlyIfAsked(t *testing.T) {
-	t.Parallel()
-	dir := filepath.Join(storedBy(t, "abe6269"), "indexed", "orders")
-	origin := history.Origin{Nodes: []string{"127.0.0.1:19081"}, VHost: "release-abe6269-indexed", Queue: "orders"}
+	forReleasesSince(t, "abe6269", drainedMessagesExpireOnlyIfAsked)
+}
+
+func drainedMessagesExpireOnlyIfAsked(t *testing.T, release string) {
+	dir := filepath.Join(storedBy(t, release), "indexed", "orders")
+	var manifest struct{ Origin history.Origin }
+	noError(t, json.Unmarshal([]byte(contentsOf(t, dir)["manifest.json"]), &manifest))
+
 	for _, start := range []struct {
 		mode  source.Mode
 		given bool
@@ -238,7 +244,7 @@ func TestRelease_DrainedMessagesExpireOnlyIfAsked(t *testing.T) {
 	}{{source.Peek, false, 200}, {source.Drain, false, 200}, {source.Drain, false, 200}, {source.Drain, true, 0}} {
 		h, err := history.Open(dir, history.Config{
 			MaxAge: history.DefaultMaxAge, Now: func() time.Time { return time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC) },
-			Source: &history.Source{Origin: origin, Mode: start.mode, DefaultAge: !start.given},
+			Source: &history.Source{Origin: manifest.Origin, Mode: start.mode, DefaultAge: !start.given},
 		})
 		noError(t, err)
 		_, err = h.Load(archive.New(archive.Config{Shelf: h}), 0)
@@ -253,11 +259,7 @@ func TestRelease_DrainedMessagesExpireOnlyIfAsked(t *testing.T) {
 func TestRelease_MessagesWithoutATimeStaySo(t *testing.T) {
 	forReleasesSince(t, "abe6269", func(t *testing.T, release string) {
 		dir, broker := filepath.Join(storedBy(t, release), "no-time"), ordersBroker(t, 0)
-
-		// Only a start on the history's own broker reads the marks.
-		const name = "orders/manifest.json"
-		origin := fmt.Sprintf(`"origin": {"nodes": [%q], "vhost": "/", "queue": "orders"}`, broker.Addr())
-		writeFile(t, filepath.Join(dir, name), regexp.MustCompile(`"origin": \{[^}]*\}`).ReplaceAllString(contentsOf(t, dir)[name], origin))
+		moveHistoryTo(t, dir, broker.Addr().String(), "/")
 
 		c := startChild(t, nil, "--amqp", broker.URL(), "--queue", "orders", "--mode", "drain", "--history", dir, "--listen", "127.0.0.1:0")
 		eventually.Equal(t, hangTimeout, "the messages without a time", func() int {
