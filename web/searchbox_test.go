@@ -3,6 +3,7 @@ package web
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/binary"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
@@ -494,7 +495,16 @@ func (f *fixture) wantFound(seq, place, line string) {
 	if !slices.Contains(page.rows(), seq) && find(page.html(), "id", "reading") != nil {
 		page, _ = f.follow(fmt.Sprintf("/?typed=text&limit=1&before=%d&q=%s", number+1, url.QueryEscape(line)))
 	}
+	if !slices.Contains(page.rows(), seq) && f.hasCutTable(number) { // the list offers it among those that may match
+		page, _ = f.follow(fmt.Sprintf("/?typed=text&damaged=1&limit=1&before=%d&q=%s", number+1, url.QueryEscape(line)))
+	}
 	if !slices.Contains(page.rows(), seq) {
 		f.t.Errorf("message %s, %s: %q does not find it (status %d)", seq, place, line, page.StatusCode)
 	}
+}
+
+// hasCutTable reports whether a header table is shorter than its length says. Only an open message reads such a table.
+func (f *fixture) hasCutTable(seq int) bool {
+	table := f.get(fmt.Sprintf("/m/%d/headers.bin", seq)).want(http.StatusOK).body
+	return len(table) >= 4 && int(binary.BigEndian.Uint32(table)) > len(table)-4
 }
