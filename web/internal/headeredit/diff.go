@@ -57,8 +57,16 @@ func diffFields(prefix string, pairs []query.Pair) (changes []Change) {
 		}
 	}
 
+	previous := map[string]query.Pair{}
 	for _, p := range pairs {
 		changes = append(changes, diffValues(prefix+p.Name, p)...)
+		if !p.Before.IsZero() && !p.After.IsZero() {
+			// The order of a repeated name decides which value a consumer gets.
+			if ahead := previous[p.Name]; p.Was < ahead.Was {
+				changes = append(changes, diffValues(prefix+p.Name, query.Pair{Before: p.Before, After: ahead.After})...)
+			}
+			previous[p.Name] = p
+		}
 		if p.Before.IsZero() {
 			changes[len(changes)-1].Duplicate = times[p.Name] > 0
 			times[p.Name]++
