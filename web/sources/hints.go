@@ -56,7 +56,7 @@ func lastingPart(hint query.Note) string {
 			return path
 		}
 	}
-	words := strings.Fields(hint.Text)
+	words := strings.Fields(strings.TrimLeft(hint.Text, "0123456789,"))
 	return strings.Join(words[:min(len(words), keyWords)], " ")
 }
 
