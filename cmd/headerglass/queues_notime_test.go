@@ -5,6 +5,7 @@ import (
 	"html"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -292,4 +293,32 @@ func TestNodeTheChartAndTheMarkFit(t *testing.T) {
 	do(t, p.ctx, "click the last bar", browsertest.ClickElement(lastBar))
 	p.awaitRows(1)
 	p.leave()
+}
+
+func TestNodeQueryFindsNoRiseAtTheTimeOfReading(t *testing.T) {
+	testtier.Exhaustive(t)
+	t.Parallel()
+	const (
+		messages = 1000
+		span     = 72 * time.Hour
+	)
+	a := startActing(t, sharedNode.Node(t))
+	start := time.Now().Add(-span)
+	for i := range messages {
+		a.put("", "q", i, i+1, func(m *amqp.Publishing) {
+			m.Headers = amqp.Table{"x-exception-message": "timed out"}
+			if i%20 != 0 {
+				m.Timestamp = start.Add(span * time.Duration(i) / messages)
+			}
+		})
+	}
+	a.untilWaiting(t, "q", messages)
+
+	file := filepath.Join(a.dir, "q.jsonl")
+	a.ask(exitOK, "export", "--queue", "q", "--out", file)
+	ofQueue, _ := a.ask(exitOK, "query", "--queue", "q", "--failures")
+	for _, out := range []string{ofQueue, asked(t, "", "query", file, "--failures")} {
+		wantSaid(t, out, `{"count":1000,`, `"since":null`)
+	}
+	a.expectOnly(map[string]int{"q": messages})
 }

@@ -82,6 +82,9 @@ func (b *Batch) Put(d wire.Delivery, received time.Time, body []byte, removed []
 	return b.Message(b.Commit())
 }
 
+// MarkNoTime is [archive.Archive.MarkNoTime] for the message that was added last.
+func (b *Batch) MarkNoTime() { b.archive.MarkNoTime(b.last) }
+
 // Copy adds a stored message, with the marks of what was redacted before.
 func (b *Batch) Copy(m archive.Message) (archive.Message, error) {
 	return b.Put(m.Delivery(), m.Received(), m.Body(), m.Redactions())

@@ -149,6 +149,7 @@ func ExplainBatches(
 }
 
 func explainInput(q Query, groups []FailureGroup, views func(visit func(View) error) error) explain.Input {
+	q.OmitNoTime = true // or the moment of reading a backlog would pass for a rise
 	in := explain.Input{By: q.By, Messages: func(visit func(query.Parts) error) error {
 		return views(func(v View) error { return visit(v.parts(q.Filter, q.whole())) })
 	}}

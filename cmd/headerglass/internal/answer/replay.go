@@ -25,6 +25,7 @@ type replayedMessage struct {
 	Received int64
 	Body     []byte
 	Removed  []archive.Span
+	NoTime   bool
 	Batch    int // an index into origins
 }
 
@@ -40,7 +41,8 @@ func (r *replay) keep(ctx context.Context, v sources.View) {
 	r.origins = append(r.origins, *v.Archives()[0].Origin())
 	r.dialect = v.Dialects()[0]
 	r.err = v.EachStored(ctx, sources.Query{}, func(m archive.Message) error {
-		return r.add(&replayedMessage{m.Delivery(), m.ReceivedUnixNano(), m.Body(), m.Redactions(), len(r.origins) - 1})
+		noTime := m.Origin().NoTime(m.Seq())
+		return r.add(&replayedMessage{m.Delivery(), m.ReceivedUnixNano(), m.Body(), m.Redactions(), noTime, len(r.origins) - 1})
 	})
 	if r.spool.size > maxReplayBytes {
 		r.err = errReplayFull
@@ -64,8 +66,15 @@ func (r *replay) batches(visit func(sources.View) error) error {
 			}
 			batch = sources.Batch{Origin: *origin}
 		}
-		if _, err := batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, m.Removed); err != nil || !batch.Full() {
+		if _, err := batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, m.Removed); err != nil {
 			return err
+		}
+		if m.NoTime {
+			batch.MarkNoTime()
+		}
+
+		if !batch.Full() {
+			return nil
 		}
 		return visitBatch(&batch, r.dialect, visit)
 	})
