@@ -3,16 +3,12 @@ package main
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
-	"github.com/headerglass/headerglass/web"
-	"github.com/headerglass/headerglass/web/sources"
 )
 
 func TestExplanationsLimitTheirPassesOverAHistory(t *testing.T) {
@@ -23,14 +19,8 @@ func TestExplanationsLimitTheirPassesOverAHistory(t *testing.T) {
 	h.fill(t, 80_000)
 
 	status := source.Status{Mode: source.Drain, State: source.Consuming}
-	s, err := web.New(web.Config{
-		Sources:     []sources.Source{{Archive: h.archive, Status: func() source.Status { return status }}},
-		QueryBudget: time.Hour,
-	})
-	noError(t, err)
-	defer s.Close()
-	server := httptest.NewServer(s)
-	defer server.Close()
+	server, stop := h.serve(t, status)
+	defer stop()
 
 	blocksOf := func(path string, status int) int64 {
 		before := h.blocks.Load()

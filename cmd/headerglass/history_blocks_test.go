@@ -94,15 +94,24 @@ func (h *countedHistory) fill(t *testing.T, messages int) {
 	eventually.True(t, 2*time.Minute, "all is indexed", func() bool { return h.archive.Unshelved() == 0 && h.Stats().Unindexed == 0 })
 }
 
-func (h *countedHistory) askEverydayQuestions(t *testing.T, status source.Status) {
+func (h *countedHistory) serve(t *testing.T, status source.Status) (server *httptest.Server, stop func()) {
+	t.Helper()
 	s, err := web.New(web.Config{
 		Sources:     []sources.Source{{Archive: h.archive, Status: func() source.Status { return status }}},
 		QueryBudget: time.Hour,
 	})
 	noError(t, err)
-	defer s.Close()
-	server := httptest.NewServer(s)
-	defer server.Close()
+
+	server = httptest.NewServer(s)
+	return server, func() {
+		server.Close()
+		s.Close()
+	}
+}
+
+func (h *countedHistory) askEverydayQuestions(t *testing.T, status source.Status) {
+	server, stop := h.serve(t, status)
+	defer stop()
 
 	blocksOf := func(path, filter string) int64 {
 		before := h.blocks.Load()
